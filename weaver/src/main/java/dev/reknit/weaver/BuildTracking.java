@@ -21,7 +21,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Which classes of a build by Byte Buddy's engine are tracked: all are looked at before the first is woven. Safe for use by several threads. */
+/**
+ * Decides which classes are tracked in a build run by Byte Buddy's engine. All classes are surveyed before the first is
+ * woven. Safe for use by several threads.
+ */
 final class BuildTracking implements TrackingDecisions.Scope {
     private final Set<String> names = ConcurrentHashMap.newKeySet();
     private final ClassIndex index;
@@ -44,7 +47,7 @@ final class BuildTracking implements TrackingDecisions.Scope {
         this.survey = weaver.survey(index);
     }
 
-    /** What weaves; all classes have been looked at by now. */
+    /** Completes the survey and returns the weaver. Call it only after all classes have been added. */
     Weaver weaver() {
         finish();
         return weaver;
@@ -54,7 +57,7 @@ final class BuildTracking implements TrackingDecisions.Scope {
         return index;
     }
 
-    /** Looks at a class. */
+    /** Adds a class to the survey. */
     synchronized void add(String name, byte[] classFile) {
         names.add(name);
         if (survey != null) {
@@ -62,12 +65,12 @@ final class BuildTracking implements TrackingDecisions.Scope {
         }
     }
 
-    /** Whether a class is to be woven though it does not mention Reknit. */
+    /** Whether a class must be woven even though it does not mention Reknit. */
     boolean concerns(String name, byte[] classFile) {
         return weaver().mayConcern(classFile, superclass -> false) || !weaver.letPass(name);
     }
 
-    /** What keeps the build from going on with a class that was woven, or left as it is, as a sentence; null if nothing does. */
+    /** Returns the message of a tracking error that must fail the build for this class, or null if there is none. */
     @Nullable
     String error(ClassModel type) {
         TrackingDecisions.Failure failure = ownership.failure(type.name());
@@ -77,7 +80,9 @@ final class BuildTracking implements TrackingDecisions.Scope {
                         .line();
     }
 
-    /** The part of the runtime that a module does not require, though its classes will call it once they are woven; null for none. */
+    /**
+     * Returns the part of the runtime that the module's woven classes will call but that it does not require, or null.
+     */
     @Nullable
     RuntimePart missingIn(String module) {
         byte[] file = index.read(module);
@@ -140,7 +145,10 @@ final class BuildTracking implements TrackingDecisions.Scope {
         return skipped;
     }
 
-    /** A class that was woven in place needs nothing, as long as it still fits the others. */
+    /**
+     * Whether a class needs weaving. A class woven in place earlier does not, as long as it is consistent with the
+     * others.
+     */
     private boolean needsWeaving(String name, byte[] classFile) {
         if (!weaver.mayConcern(classFile, index::passesOnAnnotations) && weaver.letPass(name)) {
             return false;

@@ -3,10 +3,11 @@ package dev.reknit.weaver;
 import java.util.regex.Pattern;
 
 /**
- * A pattern of class names, as the agent and the build take them. Names are written with dots or slashes, nested classes as {@code
- * Outer$Inner}. {@code *} stands for any letters, dots among them, so that {@code com.acme.*} is a package with all below it; {@code ?} for
- * one letter; {@code **.} and {@code ..} also for nothing. A name without any of these is that of a class with those nested in it, or of a
- * package. Safe for use by several threads.
+ * A class name pattern, as used by the agent and the build plugins. Names are written with dots or slashes, nested
+ * classes as {@code Outer$Inner}. {@code *} matches any characters including dots, so {@code com.acme.*} is a package
+ * and its subpackages. {@code ?} matches one character other than a dot. {@code **.} and {@code ..} match zero or more
+ * packages. A name without wildcards matches a class and its nested classes, or a package and its subpackages. Safe for
+ * use by several threads.
  */
 public final class ClassNamePattern {
     private static final String SUFFIX = ".class";
@@ -14,7 +15,7 @@ public final class ClassNamePattern {
     private final String text;
     private final Pattern pattern;
 
-    /** Whether it has fitted. A thread that sees a change late writes the same once more. */
+    /** Whether the pattern has ever matched. Not volatile: a stale read only causes a redundant write. */
     private boolean used;
 
     private ClassNamePattern(String text, Pattern pattern) {
@@ -47,7 +48,7 @@ public final class ClassNamePattern {
         return new ClassNamePattern(text, Pattern.compile(regex.toString()));
     }
 
-    /** Whether a class has such a name. */
+    /** Whether a class name matches this pattern. */
     public boolean fits(String name) {
         boolean fits = pattern.matcher(name.replace('/', '.')).matches();
         if (fits && !used) {
@@ -56,7 +57,7 @@ public final class ClassNamePattern {
         return fits;
     }
 
-    /** Whether it has fitted any name so far. */
+    /** Whether the pattern has matched any name so far. */
     public boolean isUsed() {
         return used;
     }

@@ -18,11 +18,11 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a report tells of a class whose objects outlive the process. */
+/** Builds the report entry of a durable class. */
 final class DurableReport {
     private DurableReport() {}
 
-    /** Null for another class. */
+    /** Returns the entry, or null if the class is not durable. */
     static @Nullable DurableObjects of(ClassPlan plan, ClassIndex index) {
         Applied durable = plan.durable();
         if (durable == null) {

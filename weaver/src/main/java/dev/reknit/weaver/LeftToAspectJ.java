@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Classes whose calls AspectJ leads into the runtime already: woven once more, each would be guarded twice. They are known
- * by the name of the aspect, which the code that AspectJ writes calls. Their annotations are checked all the same.
+ * Detects classes that AspectJ has already woven with Reknit's aspect; weaving them again would guard each call twice.
+ * They are recognized by the aspect's name in their constant pool. Their annotations are still checked.
  */
 final class LeftToAspectJ {
     private static final String ASPECT = "dev/reknit/aspectj/ReknitAspect";
@@ -24,8 +24,8 @@ final class LeftToAspectJ {
     }
 
     /**
-     * The plan of a class; nothing is woven where AspectJ has woven the class file. A warning says so; an error where objects are to outlive
-     * the process, for AspectJ saves none.
+     * Returns the plan unchanged, or an empty plan with a warning if AspectJ has woven the class. For a durable class
+     * the warning is an error, because AspectJ cannot save its objects.
      */
     static ClassPlan unless(byte[] classFile, ClassPlan plan) {
         if (plan.isEmpty() || !isWovenByIt(classFile)) {

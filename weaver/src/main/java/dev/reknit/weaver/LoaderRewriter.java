@@ -14,8 +14,8 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets class loaders that do not ask their parents first (OSGi's, a plugin container's) find Reknit's
- * classes at their one home. A class loader that overrides {@code loadClass} gets, before its own code,
+ * Makes class loaders that do not delegate to their parents first (OSGi, plugin containers) load Reknit's classes from
+ * the one loader that holds them, called the home. This code is prepended to each override of {@code loadClass}:
  *
  * <pre>{@code
  * if (name.startsWith("dev.reknit.")) {
@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * which names only classes of {@code java.base}, so that every class loader can link it. An
- * application's own class in such a package is not at the home, and the loader's own code finds it. The
- * change fits a class loader that is loaded already, too, for it adds no member.
+ * It refers only to {@code java.base}, so every class loader can link it. An application class in such a package is not
+ * found in the home, and falls through to the loader's own code. No member is added, so a class loader class that is
+ * already loaded can be retransformed.
  */
 public final class LoaderRewriter {
     private static final String CLASS_LOADER = "java/lang/ClassLoader";
 
-    /** Where Reknit's classes are. */
+    /** The class loader that holds Reknit's classes. */
     public enum Home {
         /** The bootstrap loader. */
         BOOTSTRAP,
@@ -48,7 +48,7 @@ public final class LoaderRewriter {
         this.home = home;
     }
 
-    /** Whether a class file may be one to rewrite; quick, and errs only on the side of yes. */
+    /** Whether a class file may need rewriting. A fast test without false negatives. */
     public static boolean mayConcern(byte[] classFile) {
         return new RawClassFile(classFile).hasTextBeginning("loadClass");
     }
@@ -118,7 +118,7 @@ public final class LoaderRewriter {
     }
 
     private final class AskHomeFirst extends MethodVisitor {
-        /** A name, a flag, a class loader. */
+        /** The stack slots for the arguments of {@code Class.forName}. */
         private static final int STACK = 3;
 
         private final boolean frames;
@@ -167,7 +167,7 @@ public final class LoaderRewriter {
             super.visitMaxs(Math.max(maxStack, STACK), maxLocals);
         }
 
-        /** The home itself looks for its classes as ever. */
+        /** Skips the delegation if this loader is the home, which would otherwise recurse. */
         private void unlessHome(Label own) {
             if (home == Home.SYSTEM) {
                 super.visitVarInsn(Opcodes.ALOAD, 0);

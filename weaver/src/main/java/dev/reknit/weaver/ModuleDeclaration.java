@@ -18,14 +18,14 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code module-info.class} of classes that are woven. Its author wrote annotations and may require only these; the
- * woven classes call the runtime, so the module has to require that, too.
+ * The {@code module-info.class} of woven classes. The source may require only the annotations, but woven classes call
+ * the runtime, so the module must require that too.
  */
 public final class ModuleDeclaration {
     /** The name of its file. */
     public static final String FILE = "module-info.class";
 
-    /** The attribute by which a packaged module is tied to certain builds of others. */
+    /** The attribute that ties a packaged module to specific builds of other modules. */
     private static final String HASHES = "ModuleHashes";
 
     private final ModuleDescriptor descriptor;
@@ -36,7 +36,7 @@ public final class ModuleDeclaration {
         this.classFile = classFile;
     }
 
-    /** Reads a declaration; empty if this JDK cannot. */
+    /** Parses a declaration; empty if the running JDK cannot read it. */
     public static Optional<ModuleDeclaration> of(byte[] classFile) {
         try {
             ModuleDescriptor descriptor = ModuleDescriptor.read(new ByteArrayInputStream(classFile));
@@ -62,12 +62,12 @@ public final class ModuleDeclaration {
                         each -> anyOf.contains(each.name()) && !each.modifiers().contains(Requires.Modifier.STATIC));
     }
 
-    /** Whether the module was sealed with others: a changed one would not be let in. */
+    /** Whether the declaration records module hashes, in which case a modified module would be rejected. */
     public boolean isSealed() {
         return new String(classFile, StandardCharsets.ISO_8859_1).contains(HASHES);
     }
 
-    /** The part to require for classes that need one: a stronger one if packages are opened to that. */
+    /** Returns the part to require: {@code needed}, or a larger part if the module opens packages to that one. */
     public RuntimePart toRequire(RuntimePart needed) {
         return Stream.of(RuntimePart.values())
                 .filter(each -> descriptor.opens().stream()
@@ -75,7 +75,7 @@ public final class ModuleDeclaration {
                 .reduce(needed, (one, other) -> one.compareTo(other) > 0 ? one : other);
     }
 
-    /** The declaration with a part of the runtime among its requirements, marked as one that is not in the source. */
+    /** Returns a copy of the declaration with a synthetic {@code requires} for a part of the runtime. */
     public ModuleDeclaration requiring(RuntimePart part) {
         ClassReader reader = OpenedClassReader.of(classFile);
         ClassWriter writer = new ClassWriter(reader, 0);
@@ -94,7 +94,10 @@ public final class ModuleDeclaration {
         return classFile.clone();
     }
 
-    /** The module to open packages to: the one that the module requires, if only a part of the runtime. */
+    /**
+     * Returns the module to open packages to: the largest part of the runtime that is required, or else the whole
+     * runtime.
+     */
     public String openTo() {
         return Stream.of(RuntimePart.values())
                 .map(RuntimePart::module)
@@ -103,7 +106,7 @@ public final class ModuleDeclaration {
                 .orElse(RuntimePart.ALL.module());
     }
 
-    /** Whether the runtime may look into the objects of a package: what is open to one of its modules is open to all. */
+    /** Whether the runtime has reflective access to a package. Opening it to one runtime module opens it to all. */
     public boolean opens(String packageName) {
         return descriptor.isOpen()
                 || descriptor.opens().stream()
@@ -112,7 +115,7 @@ public final class ModuleDeclaration {
                                 || each.targets().stream().anyMatch(RuntimePart.POLICIES.modulesWithIt()::contains));
     }
 
-    /** Adds a module to those required; one that is required at compile time only is there at run time, too. */
+    /** Adds a {@code requires} directive, or removes {@code static} from an existing one. */
     private static final class Requirement extends ModuleVisitor {
         private final String required;
         private boolean isThere;

@@ -10,7 +10,7 @@ import dev.reknit.weaver.track.TrackingDecisions;
 import java.util.List;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** What a weaver says of the classes of a nest. */
+/** Answers the tracking analysis's questions about how a weaver would weave the classes of a nest. */
 record NestPlans(Weaver weaver, Rules rules, ClassIndex index) implements TrackingDecisions.Plans {
     @Override
     public List<MethodModel> checkpointed(ClassModel type, byte[] classFile) {

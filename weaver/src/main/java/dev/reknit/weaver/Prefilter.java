@@ -6,22 +6,22 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What the raw bytes of a class file tell about whether it concerns the weaver, in about a microsecond. They
- * err only on the side of yes.
+ * A test on the raw bytes of a class file for whether it may concern the weaver. It takes about a microsecond, and has
+ * no false negatives.
  *
  * @param mentionsReknit whether the constant pool has a name that begins like the descriptors of Reknit's annotations
- * @param kin the internal names of the types from which it may have them, of which its own bytes tell nothing: superclass, interfaces,
- *     and annotations that may carry others; empty if there is no need to ask
+ * @param kin the internal names of the types from which the class may inherit annotations: superclass, interfaces, and
+ *     composed annotations; empty if {@code mentionsReknit} already decides
  */
 public record Prefilter(boolean mentionsReknit, Set<String> kin) {
-    /** Looks at a class file; what is not one does not concern the weaver. */
+    /** Scans a class file. Bytes that are not a class file do not concern the weaver. */
     public static Prefilter of(byte[] classFile) {
         RawClassFile raw = new RawClassFile(classFile);
         boolean mentionsReknit = raw.scan(Marks.PACKAGE);
         return new Prefilter(mentionsReknit, mentionsReknit ? Set.of() : raw.kin());
     }
 
-    /** Whether the class may have annotations of Reknit's, its own or from elsewhere. */
+    /** Whether the class may have Reknit annotations, declared or inherited. */
     boolean mayHaveAnnotations(Predicate<String> passesOn) {
         if (mentionsReknit) {
             return true;

@@ -104,13 +104,17 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
         return missingIn(type) != null || mentionsReknit(type) || concerns(type.getInternalName());
     }
 
-    /** The part of the runtime that a type has to require, being a module of woven classes; else null. */
+    /**
+     * If the type is a module declaration, returns the part of the runtime that it has yet to require; otherwise null.
+     */
     private @Nullable RuntimePart missingIn(TypeDescription type) {
         BuildTracking tracking = tracking();
         return tracking != null && type.getInternalName().equals(MODULE) ? tracking.missingIn(MODULE) : null;
     }
 
-    /** Whether a class has annotations from an interface or by another annotation, or is one of those that checkpointed objects are made of. */
+    /**
+     * Whether a class gets annotations from an interface or a composed annotation, or is part of checkpointed state.
+     */
     private boolean concerns(String name) {
         BuildTracking tracking = tracking();
         byte[] classFile = tracking == null ? null : tracking.index().read(name);
@@ -208,7 +212,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
     public void close() {}
 
     /** Puts the rewriter into Byte Buddy's chain of visitors. */
-    @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
+    @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
     private record Rewrite(
             byte[] classFile, ClassPlan plan, @Nullable TrackedNest nest, boolean isHelper, ClassIndex index)
             implements AsmVisitorWrapper {

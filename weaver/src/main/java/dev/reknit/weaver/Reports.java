@@ -79,7 +79,9 @@ final class Reports {
         return checkpointed ? TrackingDecisions.accountWithout(plan.type(), index) : List.of();
     }
 
-    /** What is configured wins; where a value is from elsewhere than the policy itself, that is told. */
+    /**
+     * Describes a policy. Configured values take precedence; each value defined outside the policy records its origin.
+     */
     private static PolicyInPlan policy(Applied applied, Map<String, Configured.Value> configured) {
         Map<String, String> origins = new HashMap<>();
         applied.fromRules().forEach((attribute, place) -> {

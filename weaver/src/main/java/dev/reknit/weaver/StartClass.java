@@ -6,8 +6,9 @@ import dev.reknit.weaver.model.RawClassFile;
 import java.util.List;
 
 /**
- * The class that a program starts with. It is loaded before those that are nested in it, and once it was let pass they cannot be woven to log their changes.
- * So what they mention counts for it. To look into the nested classes of every class would cost each start of each program too much.
+ * A special case for an application's main class. It is loaded before its nested classes, and once it has been left
+ * unwoven, they can no longer be tracked. So the main class concerns the weaver if one of its nested classes mentions
+ * Reknit. Inspecting the nested classes of every class would slow down start-up too much.
  */
 final class StartClass {
     private static final List<String> NESTED = List.of("NestMembers", "InnerClasses");

@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  * Weaves class files: the one engine behind the build plugin, the agent and Byte Buddy's plugins.
  * Immutable, and safe for use by several threads.
  *
- * <p>A class goes through four steps: {@link Prefilter} rejects what does not concern Reknit from its raw bytes (and from what is known
- * of the class that it extends);
- * {@link Selection} finds the members to guard and holds their annotations against the rules, {@link TrackingDecisions} the classes
- * that log what checkpointed calls change; {@link TrackingRewriter} and {@link ClassRewriter} change the bytes; a {@link ClassReport} says what was done.
+ * <p>A class goes through four steps. {@link Prefilter} rejects irrelevant classes from their raw bytes and what is
+ * known of their supertypes. {@link Selection} finds the members to guard and validates their annotations, and
+ * {@link TrackingDecisions} finds the classes that must record changes in an undo log. {@link TrackingRewriter} and
+ * {@link ClassRewriter} change the bytecode. Finally, a {@link ClassReport} describes the result.
  */
 public final class Weaver {
     private static final Weaver STANDARD = new Weaver(Rules.NONE, Configured.NONE, null);
@@ -51,40 +51,44 @@ public final class Weaver {
         this.ownership = ownership;
     }
 
-    /** A weaver that goes by annotations alone, and tracks nothing: checkpointed calls copy the state. */
+    /** Returns a weaver that uses only annotations and tracks no changes, so checkpointed calls copy the state. */
     public static Weaver standard() {
         return STANDARD;
     }
 
-    /** A weaver that goes by rules, too; in place of those it had. */
+    /** Returns a copy of this weaver with different rules. */
     public Weaver with(Rules other) {
         return new Weaver(other, configured, ownership);
     }
 
-    /** A weaver that checks what is configured for the classes, too; it weaves them as if nothing were. */
+    /** Returns a copy that also validates the classes' configuration. Configuration does not affect the woven code. */
     public Weaver with(Configured configured) {
         return new Weaver(rules, configured, ownership);
     }
 
-    /** A weaver that tracks the classes that are decided about; each class that it does not weave is to be {@linkplain #letPass let pass}. */
+    /**
+     * Returns a copy that tracks changes according to the given decisions. The caller must pass every class that it
+     * does not weave to {@link #letPass}.
+     */
     public Weaver with(TrackingDecisions ownership) {
         return new Weaver(rules, configured, ownership);
     }
 
     /**
-     * Whether a class file may concern this weaver; quick, and asked first.
+     * Whether a class file may concern this weaver. A fast test, to be called before {@link #weave}.
      *
-     * @param passesOn whether a class passes on annotations, by its internal name, such as {@link
-     *     ClassIndex#passesOnAnnotations}; asked of its supertypes and its annotations that are not the platform's
+     * @param passesOn tests by internal name whether a type passes on annotations, such as
+     *     {@link ClassIndex#passesOnAnnotations}; applied to the class's supertypes and annotations outside the
+     *     platform
      */
     public boolean mayConcern(byte[] classFile, Predicate<String> passesOn) {
         return mayConcern(classFile, passesOn, name -> null);
     }
 
     /**
-     * The same, where class files of supertypes are looked for somewhere else first.
+     * Like {@link #mayConcern(byte[], Predicate)}, but looks for related class files in {@code near} first.
      *
-     * @param near gives them, or null
+     * @param near returns a class file, or null if it does not have it
      */
     public boolean mayConcern(byte[] classFile, Predicate<String> passesOn, ClassIndex.ClassFiles near) {
         return Prefilter.of(classFile).mayHaveAnnotations(passesOn)
@@ -94,7 +98,8 @@ public final class Weaver {
     }
 
     /**
-     * Lets a class be as it is, since it does not {@linkplain #mayConcern concern} this weaver; false if by now it does.
+     * Records that a class stays unwoven because it does not {@linkplain #mayConcern concern} this weaver. Returns
+     * false if it has become relevant in the meantime, and must be woven after all.
      *
      * @param name the internal name
      */
@@ -102,13 +107,16 @@ public final class Weaver {
         return ownership == null || (ownership.letPass(name) && !ownership.isHelper(name));
     }
 
-    /** Whether a class has to be given to a {@link HelperRewriter} at last. Where objects are saved, all code asks the journal anyway. */
+    /**
+     * Whether a class needs a final pass through {@link HelperRewriter}. A nest with saved classes does not, because
+     * all its code already consults the journal.
+     */
     boolean isHelper(ClassModel type, @Nullable TrackedNest nest) {
         return (nest == null || nest.saved().isEmpty())
                 && (!WorkflowMethods.of(type).isEmpty() || (ownership != null && ownership.isHelper(type.name())));
     }
 
-    /** A look at classes that are all known before the first is woven; null if this weaver tracks none. */
+    /** Starts a survey, for builds that know all classes before weaving the first. Returns null if tracking is off. */
     public @Nullable Survey survey(ClassIndex index) {
         return ownership == null
                 ? null
@@ -122,9 +130,9 @@ public final class Weaver {
     }
 
     /**
-     * Weaves a class. Members whose annotations have an error are left as they are; the report tells.
+     * Weaves a class. Members with invalid annotations are left unwoven and listed in the report.
      *
-     * @param classFile a class file; whatever the bytes are, nothing else is thrown
+     * @param classFile the bytes to weave; malformed input causes no exception other than the one below
      * @param index finds the classes that this one names
      * @throws ClassFileException if the class file cannot be read, or is too large once woven; nothing has changed then
      */
@@ -163,7 +171,7 @@ public final class Weaver {
         return report.withProblems(problems);
     }
 
-    /** What is wrong with classes that were woven before, of which objects that outlive the process may be made. */
+    /** Returns the problems of previously woven classes that may be part of a durable object's state. */
     List<Problem> outdated(ClassPlan plan, byte[] classFile, @Nullable TrackedNest nest, ClassIndex index) {
         if (plan.durable() == null || ownership == null) {
             return List.of();
@@ -175,7 +183,7 @@ public final class Weaver {
                 .toList();
     }
 
-    /** The part of a plan that can be carried out: objects that cannot be saved do not outlive the process. */
+    /** Returns the feasible part of a plan: durability is removed, with an error, if the objects cannot be saved. */
     ClassPlan possible(ClassPlan plan, @Nullable TrackedNest nest) {
         if (plan.durable() == null || (nest != null && nest.saves(plan.type().name()))) {
             return plan;
@@ -191,7 +199,7 @@ public final class Weaver {
                         "objects of the class cannot be saved, because " + why));
     }
 
-    /** How a class is tracked; null if it is not, and never will be. */
+    /** Returns how a class is tracked, or null if it is not. A null result is final. */
     @Nullable
     TrackedNest nest(ClassModel type, byte[] classFile, ClassIndex index) {
         if (ownership == null) {
@@ -213,8 +221,8 @@ public final class Weaver {
     }
 
     /**
-     * Weaves a class that is loaded already: what that allows is woven into the code where it stands,
-     * the rest is an error in the report.
+     * Weaves a class that is already loaded. Policies that need no new members are inlined into the existing methods;
+     * the others become errors in the report.
      *
      * @param classFile the class file that was loaded, not woven
      * @param index finds the classes that this one names
@@ -224,7 +232,10 @@ public final class Weaver {
         return weaveLoaded(classFile, index, true);
     }
 
-    /** The same before the program has begun, so that nothing breaks halfway if methods throw whose changes would not be saved. */
+    /**
+     * Like {@link #weaveLoaded(byte[], ClassIndex)}, but for use before the application has started. No work is in
+     * progress yet, so methods whose changes could not be saved are rewritten to throw.
+     */
     public Weaving weaveLoadedEarly(byte[] classFile, ClassIndex index) {
         return weaveLoaded(classFile, index, false);
     }
@@ -241,7 +252,9 @@ public final class Weaver {
         return new Weaving(woven, false, Reports.of(plan, configured, ownership, null, index));
     }
 
-    /** How a class would be woven. What is woven already has in it what rules said then, and hears no more. */
+    /**
+     * Plans the weaving of a class. Rules are not applied to a woven class, which already contains their annotations.
+     */
     public ClassPlan plan(ClassModel type, byte[] classFile, ClassIndex index) {
         Rules.ForClass said = type.isWoven() ? Rules.ForClass.NOTHING : rules.of(type, classFile);
         return LeftToAspectJ.unless(

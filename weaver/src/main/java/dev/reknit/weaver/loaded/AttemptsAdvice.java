@@ -6,7 +6,7 @@ import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner;
 import org.jspecify.annotations.Nullable;
 
-/** The attempts of a method that the caller waits for, around its code; what {@link Gate} describes. */
+/** Advice that runs the attempts of a blocking method, following the protocol of {@link Gate}. */
 final class AttemptsAdvice {
     private AttemptsAdvice() {}
 

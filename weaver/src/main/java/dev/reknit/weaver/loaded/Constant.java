@@ -5,7 +5,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** In advice: the runtime's object for the guarded method. A loaded class cannot get fields, so it is a call site. */
+/**
+ * Marks an advice parameter that receives the runtime's object for the guarded method. It comes from an
+ * {@code invokedynamic} call site, because a loaded class cannot gain fields.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.PARAMETER)
 @interface Constant {}

@@ -16,9 +16,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hides generic signatures and nested classes from Byte Buddy's view of a class. The JVM does not look at them, so
- * they may be malformed, contradict the descriptors or be missing, at which Byte Buddy would give up; advice needs none,
- * and what Byte Buddy does not see it leaves as it was.
+ * Hides generic signatures and nested classes from Byte Buddy's view of a class. The JVM ignores them, so they may be
+ * malformed, missing or inconsistent with the descriptors, which would make Byte Buddy fail. Advice does not need them,
+ * and Byte Buddy preserves what it does not see.
  */
 final class Erased extends ClassVisitor {
     private String name = "";
@@ -65,7 +65,10 @@ final class Erased extends ClassVisitor {
         return super.visitMethod(access, name, descriptor, null, exceptions);
     }
 
-    /** Writes the signature of the class that Byte Buddy did not see; those of members pass it by. */
+    /**
+     * Restores the class's generic signature, which was hidden from Byte Buddy. Member signatures pass through
+     * unchanged.
+     */
     record Signature(@Nullable String signature) implements AsmVisitorWrapper {
         @Override
         public int mergeWriter(int flags) {

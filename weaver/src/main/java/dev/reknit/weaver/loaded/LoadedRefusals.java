@@ -9,16 +9,17 @@ import java.util.List;
 import java.util.Optional;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** What cannot be woven into a class once it is loaded, and why. */
+/** Detects the policies that cannot be woven into a class that is already loaded. */
 public final class LoadedRefusals {
     private static final String CURE = "; start the program with -javaagent, or weave it at build time";
 
     private LoadedRefusals() {}
 
     /**
-     * The part of a plan that can be carried out; what cannot is an error among its problems.
+     * Returns the feasible part of a plan, with an error for everything else.
      *
-     * @param inUse whether the program has been at work with the class; if not, methods throw whose changes would not be saved
+     * @param inUse whether the application may already be using the class; if not, methods whose changes could not be
+     *     saved are rewritten to throw
      */
     public static ClassPlan possible(ClassPlan whole, boolean inUse) {
         ClassPlan plan = whole.durable() == null

@@ -38,9 +38,8 @@ import net.bytebuddy.pool.TypePool;
 import net.bytebuddy.utility.JavaConstant;
 
 /**
- * Rewrites a loaded class as its plan says, without adding members: the tiers are advice around the
- * code where it stands, and another attempt is a jump back to its beginning with the arguments that
- * the caller gave.
+ * Rewrites a loaded class according to its plan, without adding members. Each tier is advice around the existing method
+ * body, and a retry jumps back to its start with the original arguments.
  */
 public final class LoadedRewriter {
     private LoadedRewriter() {}
@@ -48,7 +47,7 @@ public final class LoadedRewriter {
     /**
      * Weaves a class file.
      *
-     * @param plan what to weave; only what {@link LoadedRefusals} has nothing against
+     * @param plan the plan, as reduced by {@link LoadedRefusals}
      * @throws ClassFileException if its frames or debug information cannot be read, or it becomes too large
      */
     public static byte[] rewrite(byte[] classFile, ClassPlan plan, ClassIndex index) {
@@ -80,7 +79,9 @@ public final class LoadedRewriter {
         }
     }
 
-    /** All in one: a visitor of the class for each method would be a chain as long as there are methods. */
+    /**
+     * Returns one visitor for all methods. A class visitor per method would make the chain as deep as the method count.
+     */
     private static AsmVisitorWrapper tiers(ClassPlan plan) {
         return new ForDeclaredMethods().invokable(any(), (type, method, next, context, pool, writing, reading) -> {
             String refusal = plan.refusal(method.getInternalName(), method.getDescriptor());
@@ -118,7 +119,9 @@ public final class LoadedRewriter {
                 .to(StateAdvice.class, file(StateAdvice.class));
     }
 
-    /** An advice's own class file; Byte Buddy does not find it where an agent has put it on the bootstrap path. */
+    /**
+     * Locates an advice's class file, which Byte Buddy cannot find if the agent has put it on the bootstrap class path.
+     */
     private static ClassFileLocator file(Class<?> advice) {
         try (InputStream in = advice.getResourceAsStream(advice.getSimpleName() + ".class")) {
             return in == null
@@ -129,7 +132,10 @@ public final class LoadedRewriter {
         }
     }
 
-    /** A call site that gives an object of the runtime, by a bootstrap method named {@code gate}. */
+    /**
+     * Returns an {@code invokedynamic} call that yields a runtime object, through a bootstrap method named
+     * {@code gate}.
+     */
     private static StackManipulation callSite(
             MethodPlan method, Class<?> constant, Class<?> bootstraps, JavaConstant... further) {
         List<JavaConstant> arguments = new ArrayList<>();

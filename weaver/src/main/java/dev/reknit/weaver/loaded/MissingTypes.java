@@ -6,8 +6,8 @@ import net.bytebuddy.pool.TypePool;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers types, and takes one that is not found for an empty class: a method may name types that
- * are not on the class path, as optional dependencies are, and advice only passes them on.
+ * A type cache that substitutes an empty class for any missing type. A method may refer to types that are not on the
+ * class path, such as optional dependencies, and advice only passes their values on.
  */
 final class MissingTypes implements TypePool.CacheProvider {
     private final TypePool.CacheProvider known = Simple.withObjectType();

@@ -6,7 +6,7 @@ import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner;
 import org.jspecify.annotations.Nullable;
 
-/** The state of the object around one attempt; what {@link CheckpointGate} describes. */
+/** Advice that runs one attempt in a {@link CheckpointGate} scope, so that a failure rolls back the object's state. */
 final class StateAdvice {
     private StateAdvice() {}
 

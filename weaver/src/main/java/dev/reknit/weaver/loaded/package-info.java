@@ -1,6 +1,6 @@
 /**
- * Weaves classes that are loaded already, within what the JVM lets change: code, and nothing else.
- * Start reading at {@link dev.reknit.weaver.loaded.LoadedRewriter}.
+ * Weaves classes that are already loaded, where the JVM allows only method bodies to change. Start reading at
+ * {@link dev.reknit.weaver.loaded.LoadedRewriter}.
  */
 @NullMarked
 package dev.reknit.weaver.loaded;

@@ -8,11 +8,11 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An annotation as it stands in a class file.
+ * An annotation as recorded in a class file.
  *
  * @param descriptor of its type
- * @param values what was written, without defaults: boxed primitives, {@link String}, {@link Type}
- *     for classes, {@link EnumValue}, nested {@link AnnotationModel}, and {@link List} of these for arrays
+ * @param values the explicit values, without defaults: boxed primitives, {@link String}, {@link Type} for classes,
+ *     {@link EnumValue}, nested {@link AnnotationModel}, and {@link List} of these for arrays
  */
 public record AnnotationModel(String descriptor, Map<String, Object> values) {
     /**
@@ -46,7 +46,7 @@ public record AnnotationModel(String descriptor, Map<String, Object> values) {
         }
     }
 
-    /** The first of a descriptor. */
+    /** Returns the first annotation with the given descriptor. */
     public static Optional<AnnotationModel> find(List<AnnotationModel> among, String descriptor) {
         for (AnnotationModel each : among) {
             if (each.descriptor.equals(descriptor)) {

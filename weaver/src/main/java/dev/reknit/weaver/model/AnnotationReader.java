@@ -80,7 +80,7 @@ class AnnotationReader extends AnnotationVisitor {
         into.add(new AnnotationModel(descriptor, values));
     }
 
-    /** Collects the one value that an attribute has by default, which has no name. */
+    /** Reads the default value of an annotation attribute, which ASM reports without a name. */
     static final class Default extends AnnotationReader {
         private final Map<String, Object> into;
         private final String attribute;

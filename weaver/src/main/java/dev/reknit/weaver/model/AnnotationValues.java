@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The values of one of Reknit's annotations, defaults included. Immutable.
  *
  * @param type the annotation; its defaults are read from it
- * @param written what stands in the class file
+ * @param written the annotation as recorded in the class file
  */
 public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel written) {
 
@@ -24,9 +24,10 @@ public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel
     }
 
     /**
-     * The same but for some values.
+     * Returns a copy with some values replaced.
      *
-     * @param changes by attribute: as Java has them, but {@link Type} for classes and {@link List} for arrays
+     * @param changes the new values by attribute: plain Java values, except {@link Type} for classes and {@link List}
+     *     for arrays
      */
     public AnnotationValues with(Map<String, Object> changes) {
         Map<String, Object> values = new LinkedHashMap<>(written.values());
@@ -39,7 +40,7 @@ public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel
         return written.values().containsKey(attribute);
     }
 
-    /** Whether a value is the default, be it written or not. */
+    /** Whether a value equals the default, even if it was written explicitly. */
     public boolean isDefault(String attribute) {
         try {
             Object declared = type.getMethod(attribute).getDefaultValue();
@@ -64,12 +65,12 @@ public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel
         return (Boolean) value(attribute);
     }
 
-    /** A text. */
+    /** Returns a string attribute. */
     public String text(String attribute) {
         return (String) value(attribute);
     }
 
-    /** Several texts. */
+    /** Returns a string array attribute. */
     public List<String> texts(String attribute) {
         return list(attribute, String.class);
     }
@@ -121,7 +122,7 @@ public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel
         }
     }
 
-    /** A value as Java has it, in the form in which {@link AnnotationModel#values()} has it. */
+    /** Converts a reflective annotation value to the form that {@link AnnotationModel#values()} uses. */
     public static Object modelled(@Nullable Object value) {
         if (value instanceof Class<?> named) {
             return Type.getType(named);

@@ -16,16 +16,16 @@ import java.util.function.Predicate;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * The methods that some methods may lead to, by rapid type analysis (Bacon and Sweeney, 1996): a call leads to the method that it names, and to those that
- * override it in the classes of which there are objects. The nearest come first. For one thread.
+ * Finds the methods reachable from a set of roots, by rapid type analysis (Bacon and Sweeney, 1996): a call reaches the
+ * method that it names, and its overrides in instantiated classes. The search is breadth first. Not thread-safe.
  */
 public final class CallGraph {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
 
-    /** Keeps the start of a program quick, whatever it is made of. */
+    /** Bounds the analysis, and thus the start-up time, for any application. */
     private static final int MOST_METHODS = 20_000;
 
-    /** The same for each call of a library. What it finds further away is mostly the seed of a hash table, or the age of a cache. */
+    /** The bound for each library call. Clock reads and randomness found deeper are mostly hash seeds or cache ages. */
     private static final int MOST_OF_LIBRARY = 60;
 
     private final ClassIndex index;
@@ -37,10 +37,10 @@ public final class CallGraph {
     private final Set<Use> reached = new LinkedHashSet<>();
     private final Queue<Use> ahead = new ArrayDeque<>();
 
-    /** By the type that they name. */
+    /** The calls seen so far, by the owner type that they name. */
     private final Map<String, Set<Use>> calls = new HashMap<>();
 
-    /** The classes of which there are objects, by themselves and by each of their supertypes. */
+    /** The instantiated classes, indexed by their own name and by each supertype. */
     private final Map<String, Set<String>> made = new HashMap<>();
 
     private CallGraph(
@@ -53,11 +53,11 @@ public final class CallGraph {
     }
 
     /**
-     * Those of its {@link Application} that methods of a durable class lead to, each with the class that declares it; those that it began with are among
-     * them. Other durable objects are not entered.
+     * Returns the methods of the {@link Application} that are reachable from the roots, including the roots, each with
+     * its declaring class. Calls into other durable classes are not followed.
      *
      * @param roots methods of the durable class, or of its superclasses
-     * @param state the internal names of the classes of which there may be objects before they are called
+     * @param state the internal names of the classes that may already have instances when the roots are called
      */
     public static Set<Use> reach(
             ClassIndex index, CodeUses code, ClassModel durable, Collection<Use> roots, Collection<String> state) {
@@ -72,7 +72,7 @@ public final class CallGraph {
         return graph.reached;
     }
 
-    /** Those that may have a part in the result of a call of a library: methods that return nothing are not entered. */
+    /** Returns the methods that may contribute to the result of a library call. Void methods are not followed. */
     static Set<Use> behindResult(ClassIndex index, CodeUses code, Use call) {
         CallGraph graph = new CallGraph(index, code, CallGraph::isForeign, type -> true, MOST_OF_LIBRARY);
         graph.made(call.owner());
@@ -89,12 +89,15 @@ public final class CallGraph {
         return graph.reached;
     }
 
-    /** Whether a call gives anything. */
+    /** Whether a call yields a value: it is a constructor, or not void. */
     static boolean givesValue(Use call) {
         return call.name().equals("<init>") || !call.descriptor().endsWith(")V");
     }
 
-    /** Tells the classes of libraries from those of a durable class's application, of the platform and of Reknit, by their internal names. */
+    /**
+     * Returns a test for the internal names of library classes: those outside the durable class's application, the
+     * platform and Reknit.
+     */
     public static Predicate<String> ofLibraries(ClassModel durable) {
         return ofApplication(durable).negate().and(CallGraph::isForeign);
     }
@@ -109,7 +112,10 @@ public final class CallGraph {
         return type -> application.has(type) || type.equals(outermost) || type.startsWith(outermost + "$");
     }
 
-    /** A static field may have any object that the initializer of its class makes. What that calls for it, since the field before, is followed. */
+    /**
+     * Handles a static field, which may hold any object that its class initializer creates. Follows the initializer's
+     * calls between the previous access to a field of that class and the assignment of this one.
+     */
     private void initialize(Use field) {
         if (!within.test(field.owner())) {
             return;
@@ -143,7 +149,10 @@ public final class CallGraph {
         }
     }
 
-    /** Those of a sealed type, and the constants of an enum that have bodies, which older compilers do not seal. */
+    /**
+     * Marks as instantiated the permitted subclasses of a sealed type, and the bodies of enum constants, which older
+     * compilers do not seal.
+     */
     private void knownSubclasses(ClassModel type) {
         boolean isEnum = (type.access() & Opcodes.ACC_ENUM) != 0;
         (isEnum && type.permitted().isEmpty() ? type.nest().members() : type.permitted()).forEach(this::made);
@@ -163,7 +172,7 @@ public final class CallGraph {
         }
     }
 
-    /** Enters the method that a class declares or inherits; whether there is one. */
+    /** Visits the method that a class declares or inherits for a call, and returns whether there is one. */
     private boolean enter(String name, Use call, Set<String> passed) {
         ClassModel type =
                 within.test(name) && passed.add(name) ? index.find(name).orElse(null) : null;

@@ -7,8 +7,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Collects how a method finds out by whom it was called: by any {@code getCallerClass}, as the JDK and logs have one, or from the
- * stack itself.
+ * Collects the calls by which a method inspects its caller: any {@code getCallerClass}, as in the JDK and in logging
+ * libraries, or a walk of the stack.
  */
 final class CallerQuestions extends MethodVisitor {
     private static final Set<String> OF_STACK =
@@ -16,7 +16,10 @@ final class CallerQuestions extends MethodVisitor {
 
     private final List<String> into;
 
-    /** Whether the last instruction made a throwable, whose stack then is not that of a failure. */
+    /**
+     * Whether the last instruction created a throwable, whose stack trace is then the current stack and not a
+     * failure's.
+     */
     private boolean madeThrowable;
 
     CallerQuestions(List<String> into, MethodVisitor next) {

@@ -16,9 +16,9 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Annotations that others carry: {@code @Retry @interface RemoteCall {}} has {@code @RemoteCall} say what {@code @Retry} does, at any
- * depth. What an attribute of the one that carries means for the carried one is written in the runtime, which does the same by
- * reflection for classes that nobody wove. Safe for use by several threads.
+ * Resolves composed annotations, to any depth. With {@code @Retry @interface RemoteCall {}}, {@code @RemoteCall} is the
+ * carrier, and acts as the {@code @Retry} that it carries. The mapping of the carrier's attributes is documented in the
+ * runtime, which does the same by reflection for unwoven classes. Safe for use by several threads.
  */
 final class Carriers {
     private static final String PLATFORM = "Ljava/";
@@ -28,7 +28,7 @@ final class Carriers {
     private final ClassIndex index;
     private final Map<String, Carrier> known = new ConcurrentHashMap<>();
 
-    /** What is known of an annotation's type. */
+    /** The meta-annotations and attributes of an annotation type. */
     private record Carrier(List<AnnotationModel> carried, List<Attribute> attributes) {
         boolean has(String attribute, String descriptor) {
             return attributes.stream()
@@ -40,15 +40,15 @@ final class Carriers {
      * An attribute of an annotation.
      *
      * @param descriptor of its value
-     * @param aliases the annotations that say what it stands for
+     * @param aliases the attribute's annotations, among which an {@code @AliasFor} may name its target
      */
     private record Attribute(
             String name, String descriptor, @Nullable Object byDefault, List<AnnotationModel> aliases) {}
 
     /**
-     * An annotation that another carries.
+     * An annotation that was found through a composed annotation.
      *
-     * @param by the descriptor of the one that stands on the element
+     * @param by the descriptor of the composed annotation on the element
      */
     record Found(AnnotationModel annotation, String by) {}
 
@@ -56,7 +56,7 @@ final class Carriers {
         this.index = index;
     }
 
-    /** What some annotations carry of a descriptor; empty if nothing. */
+    /** Finds the annotation with a descriptor among the meta-annotations of the given ones; empty if there is none. */
     Optional<Found> find(List<AnnotationModel> borne, String descriptor) {
         for (AnnotationModel each : borne) {
             if (!Marks.isOurs(nameOf(each.descriptor()))) {
@@ -98,7 +98,7 @@ final class Carriers {
         return descriptor.substring(1, descriptor.length() - 1);
     }
 
-    /** A carried annotation with what the one that carries it says. */
+    /** Returns a carried annotation with the carrier's attribute overrides applied. */
     private AnnotationModel as(AnnotationModel carrier, AnnotationModel carried, List<AnnotationModel> all) {
         Map<String, Object> values = new LinkedHashMap<>(carried.values());
         for (Attribute each : carrier(carrier.descriptor()).attributes()) {
@@ -111,7 +111,7 @@ final class Carriers {
         return new AnnotationModel(carried.descriptor(), values);
     }
 
-    /** The attribute of a carried annotation that one of its carrier sets; null if none. */
+    /** Returns the attribute of the carried annotation that a carrier's attribute overrides, or null. */
     private @Nullable String meant(Attribute attribute, String carried, List<AnnotationModel> all) {
         for (AnnotationModel each : attribute.aliases) {
             if (each.descriptor().endsWith(ALIAS)) {
@@ -164,7 +164,7 @@ final class Carriers {
         return found;
     }
 
-    /** Reknit's own are here; what an application has of them may be out of its reach. */
+    /** Reads one of Reknit's annotations by reflection, because the application's index may not contain it. */
     private static Carrier ours(String descriptor) {
         List<Attribute> attributes = new ArrayList<>();
         try {

@@ -5,8 +5,8 @@ import net.bytebuddy.jar.asm.MethodTooLargeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A class file that cannot be woven as a whole: it cannot be read (damaged, or of a Java version that is not known yet), or it
- * would be larger than the JVM allows. The class is to be left as it is.
+ * Thrown when a class cannot be woven at all: its file is damaged or of an unsupported Java version, or the woven class
+ * would exceed a JVM limit. The caller must leave the class unchanged.
  */
 public final class ClassFileException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -25,10 +25,10 @@ public final class ClassFileException extends RuntimeException {
     }
 
     /**
-     * What a failure of ASM means.
+     * Translates a failure of ASM.
      *
-     * @param failure whatever reading or writing a class file ended with; a JVM's own error is thrown as it is, but for a
-     *     stack overflow, which constants that refer to themselves lead to
+     * @param failure the failure to read or write a class file. A {@code VirtualMachineError} is rethrown, except for a
+     *     stack overflow, which self-referential constants can cause
      */
     public static ClassFileException of(Throwable failure) {
         if (failure instanceof VirtualMachineError fatal && !(failure instanceof StackOverflowError)) {
@@ -45,7 +45,7 @@ public final class ClassFileException extends RuntimeException {
                         failure);
     }
 
-    /** Whether the class as it was is in order, but too large. */
+    /** Whether the original class is valid, but too large once woven. */
     public boolean isTooLarge() {
         return tooLarge;
     }

@@ -20,12 +20,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds classes by name, as class files: nothing is loaded. What was read is kept. Safe for use by
- * several threads.
+ * Finds classes by name and reads their class files, without loading them. Results are cached. Safe for use by several
+ * threads.
  *
- * <p>The agent sees a class before its superclass is loaded, so it reads the superclass as a resource, from the
- * jar of the subclass. To load it instead would leave it unwoven for ever: a class that is loaded during a
- * transformation is not shown to the transformer.
+ * <p>The agent sees a class before its superclass is loaded, so it reads the superclass as a resource, from the jar of
+ * the subclass. Loading it instead would leave it permanently unwoven: a class loaded during a transformation is not
+ * passed to the transformer.
  */
 public final class ClassIndex {
     private final ClassFiles files;
@@ -46,10 +46,10 @@ public final class ClassIndex {
         byte @Nullable [] read(String name);
 
         /**
-         * Reads all files of a name that are beside the classes.
+         * Reads all resources with a given path.
          *
          * @param path such as {@code META-INF/services/com.acme.Service}
-         * @return their contents; none also where such files cannot be found
+         * @return their contents; empty if there are none, or if this source does not support resources
          */
         default List<byte[]> resources(String path) {
             return List.of();
@@ -73,7 +73,7 @@ public final class ClassIndex {
         }
     }
 
-    /** All files of a name that a class loader sees; those that cannot be read are left out. */
+    /** Reads all resources with a path from a class loader, stopping at the first that cannot be read. */
     public static List<byte[]> resources(ClassLoader from, String path) {
         List<byte[]> found = new ArrayList<>();
         try {
@@ -108,7 +108,7 @@ public final class ClassIndex {
         return found;
     }
 
-    /** A class and then its superclasses, as far as they are found and are not the platform's. */
+    /** Returns a class followed by its superclasses, up to the first that is missing or belongs to the platform. */
     public List<ClassModel> withSuperclasses(ClassModel type) {
         Map<String, ClassModel> all = new LinkedHashMap<>();
         ClassModel each = type;
@@ -126,7 +126,7 @@ public final class ClassIndex {
         return files.read(name);
     }
 
-    /** The classes that are named as services of a kind, as {@link java.util.ServiceLoader} finds them. */
+    /** Returns the providers of a service interface, from the files that {@link java.util.ServiceLoader} reads. */
     public List<ClassModel> services(String kind) {
         List<ClassModel> known = services.get(kind);
         if (known == null) {
@@ -155,15 +155,15 @@ public final class ClassIndex {
     }
 
     /**
-     * Whether a type bears an annotation of Reknit's that others may have from it, or one of its supertypes or annotations does: those
-     * that extend or implement it, or bear it if it is an annotation itself. False where that is not known. Each class is read once, and
-     * no more is kept than the answer.
+     * Whether a type, or any of its supertypes or annotations, has a Reknit annotation that other classes can inherit,
+     * by extending it, implementing it or being annotated with it. False if unknown. Each class is read once, and only
+     * the answer is cached.
      */
     public boolean passesOnAnnotations(String name) {
         return passesOnAnnotations(name, files);
     }
 
-    /** The same, where the class files are looked for somewhere else first. */
+    /** Like {@link #passesOnAnnotations(String)}, but looks for class files in {@code first} before this index. */
     public boolean passesOnAnnotations(String name, ClassFiles first) {
         Boolean answer = passOn.get(name);
         if (answer != null) {
@@ -183,8 +183,7 @@ public final class ClassIndex {
             }
             for (String each : raw == null ? Set.<String>of() : raw.kin()) {
                 if (!Marks.isOurs(each)
-                        && askedBy.putIfAbsent(each, next)
-                                == null) { // damaged classes may extend each other in a circle
+                        && askedBy.putIfAbsent(each, next) == null) { // damaged classes may form a cycle
                     ahead.add(each);
                 }
             }
@@ -238,7 +237,7 @@ public final class ClassIndex {
         return RawClassFile.isPlatform(name) || !passesOnAnnotations(name) ? Optional.empty() : find(name);
     }
 
-    /** What annotations carry. */
+    /** Returns the resolver of composed annotations. */
     Carriers carriers() {
         return carriers;
     }
@@ -246,11 +245,11 @@ public final class ClassIndex {
     /**
      * An annotation of a class.
      *
-     * @param owner the class on which it stands
+     * @param owner the class that declares it
      */
     public record OnClass(ClassModel owner, AnnotationModel annotation) {}
 
-    /** Whether a class is another or has it among its superclasses and interfaces; unknown is empty. */
+    /** Whether {@code name} is {@code of} or a subtype of it; empty if a missing supertype leaves that unknown. */
     public Optional<Boolean> isSubtype(String name, String of) {
         if (name.equals(of) || of.equals("java/lang/Object")) {
             return Optional.of(true);

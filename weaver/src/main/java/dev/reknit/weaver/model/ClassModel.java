@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  * first class.
  *
  * @param version the class file's major version
- * @param access the flags in the class file's head
+ * @param access the access flags in the class file's header
  * @param modifiers as the source has them: a nested class may be private or static
  * @param signature the generic signature; null if there is none
  * @param superName the superclass; null for {@code java/lang/Object} and modules
  * @param annotations those of the class itself
  * @param methods all, constructors and the initializer among them
- * @param attributes the names of those attributes of the class file that are its compiler's own
- * @param nest what it says of the classes that may access each other's private members
+ * @param attributes the names of the non-standard class file attributes, which identify some compilers
+ * @param nest its nest: the classes that may access each other's private members
  * @param permitted the names of the classes that may extend it, if it is sealed; else empty
- * @param local whether it is declared in code, with or without a name
- * @param lambdas the objects that its code makes of methods; empty if the code was not read
+ * @param local whether it is a local or anonymous class
+ * @param lambdas the lambdas and method references in its code; empty if the code was not read
  */
 public record ClassModel(
         int version,
@@ -43,7 +43,7 @@ public record ClassModel(
         List<Lambda> lambdas) {
 
     /**
-     * An object that code makes of a method: a lambda, or a method reference.
+     * A lambda or a method reference.
      *
      * @param type the internal name of the interface that it implements
      * @param name the name of the method that it implements
@@ -53,14 +53,14 @@ public record ClassModel(
     public record Lambda(String type, String name, String descriptor, MethodModel.Call body) {}
 
     /**
-     * What a class file says of its nest. Before Java 11 there were no nests; there the classes of one
-     * outermost class are taken for one.
+     * The nest attributes of a class file. Before Java 11 there were no nests, so all classes within one top-level
+     * class are treated as a nest.
      *
-     * @param host the class that leads the nest; null for itself
-     * @param members the others, if it is the host; of an old class file those nested in the class
+     * @param host the nest host; null if the class is its own host
+     * @param members the other members, if the class is the host; before Java 11, the classes nested in it
      */
     public record Nest(@Nullable String host, List<String> members) {
-        /** That of a class alone. */
+        /** The nest of a class without nestmates. */
         public static final Nest ALONE = new Nest(null, List.of());
     }
 
@@ -93,7 +93,10 @@ public record ClassModel(
         return names;
     }
 
-    /** Whether others may have annotations from it: it bears one that an application writes, or a method does that they implement. */
+    /**
+     * Whether other classes may inherit annotations from this one: it has a Reknit annotation, or has an annotated
+     * method that they implement or override.
+     */
     boolean passesOnAnnotations() {
         boolean annotated = isAnnotated(annotations);
         for (MethodModel each : methods) {
@@ -102,14 +105,17 @@ public record ClassModel(
         return annotated;
     }
 
-    /** Whether what is said of a method is said of those that implement it, too. */
+    /** Whether a method's annotations also apply to its implementations. */
     boolean isContract(MethodModel method) {
         return isInterface()
                 ? !method.isStatic() && !method.has(Opcodes.ACC_PRIVATE) && !method.isInitializer()
                 : method.has(Opcodes.ACC_ABSTRACT);
     }
 
-    /** Overrides of atomic methods and workflows are checked, and those of steps and their undo methods are woven. */
+    /**
+     * Whether a method's annotations matter to subclasses. Overrides of atomic methods and workflows are checked;
+     * overrides of steps and their undo methods are woven.
+     */
     private boolean isForHeirs(MethodModel method) {
         return isContract(method)
                 || method.annotation(WorkflowMethods.STEP).isPresent()

@@ -59,7 +59,7 @@ public final class ClassModelReader extends ClassVisitor {
         return read(classFile, ClassReader.SKIP_CODE);
     }
 
-    /** By attribute, the defaults of an annotation; empty for what is none, or cannot be read. */
+    /** Returns the default values of an annotation type by attribute; empty for other classes and unreadable files. */
     static Map<String, Object> defaults(byte @Nullable [] classFile) {
         Map<String, Object> defaults = new HashMap<>();
         if (classFile == null) {
@@ -104,7 +104,7 @@ public final class ClassModelReader extends ClassVisitor {
     private static ClassModel parse(byte[] classFile, int flags, ClassModelReader reader) {
         try {
             OpenedClassReader.of(classFile).accept(reader, flags);
-        } catch (RuntimeException | Error unreadable) { // whatever ASM stumbles over
+        } catch (RuntimeException | Error unreadable) { // ASM can throw anything on bad input
             throw ClassFileException.of(unreadable);
         }
         return new ClassModel(
@@ -148,7 +148,7 @@ public final class ClassModelReader extends ClassVisitor {
 
     @Override
     public void visitAttribute(Attribute attribute) {
-        if (attribute.type != null) { // as in damaged class files
+        if (attribute.type != null) { // null in damaged class files
             attributes.add(attribute.type);
         }
     }
@@ -267,7 +267,7 @@ public final class ClassModelReader extends ClassVisitor {
         };
     }
 
-    /** What the JVM refuses is refused here, so that nobody else has to expect it. */
+    /** Rejects members that the JVM would reject, so that later code need not handle them. */
     private static void expect(boolean valid, String name, String descriptor) {
         if (!valid) {
             throw new IllegalArgumentException(

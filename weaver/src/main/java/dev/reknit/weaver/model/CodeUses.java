@@ -13,12 +13,15 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
-/** The fields and methods that the code of methods names, those of lambdas and method references included. Reads each class once. For one thread. */
+/**
+ * Collects the fields and methods that method bodies refer to, including the targets of lambdas and method references.
+ * Reads each class once. Not thread-safe.
+ */
 public final class CodeUses {
     private final ClassIndex index;
     private final Map<String, Map<String, Set<Use>>> classes = new HashMap<>();
 
-    /** A field or method that code names. */
+    /** A reference to a field or method. */
     public record Use(boolean isField, String owner, String name, String descriptor) {
         /** The name and the descriptor. */
         public String member() {
@@ -26,7 +29,7 @@ public final class CodeUses {
         }
     }
 
-    /** Creates one that has read nothing yet. */
+    /** Creates an instance with an empty cache. */
     public CodeUses(ClassIndex index) {
         this.index = index;
     }
@@ -43,9 +46,9 @@ public final class CodeUses {
     }
 
     /**
-     * Goes through the code of a class, as far as it can be read.
+     * Visits the method bodies of a class, and stops silently if it cannot be read.
      *
-     * @param methods gets the name and descriptor of each; gives null for those that are passed over
+     * @param methods maps a method's name and descriptor to its visitor, or to null to skip the method
      */
     public static void read(ClassIndex index, String type, Function<String, @Nullable MethodVisitor> methods) {
         ClassVisitor visitor = new ClassVisitor(OpenedClassReader.ASM_API) {
@@ -61,7 +64,7 @@ public final class CodeUses {
                 OpenedClassReader.of(classFile).accept(visitor, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
             }
         } catch (RuntimeException | LinkageError unreadable) {
-            // What cannot be read is not warned of.
+            // Unreadable code produces no warnings.
         }
     }
 

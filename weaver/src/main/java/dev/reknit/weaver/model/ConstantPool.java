@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The constant pool of a class file and the names that follow it (The Java Virtual Machine Specification, sections
- * 4.1 and 4.4), without the rest: for questions about many classes of which few matter. Immutable.
+ * The constant pool of a class file and the names that follow it (The Java Virtual Machine Specification, sections 4.1
+ * and 4.4), without parsing the rest. It serves to scan many classes, of which few matter. Immutable.
  */
 public final class ConstantPool {
     private static final int BEGIN = 10;
@@ -29,7 +29,7 @@ public final class ConstantPool {
         this.end = end;
     }
 
-    /** The pool of a class file; empty if the bytes are none, or cut off. */
+    /** Parses the pool of a class file; empty if the bytes are not a class file or are truncated. */
     public static Optional<ConstantPool> of(byte[] bytes) {
         if (bytes.length < BEGIN) {
             return Optional.empty();
@@ -83,12 +83,12 @@ public final class ConstantPool {
         return names;
     }
 
-    /** The fields that code names; those of which the class is an array or cannot be read are left out. */
+    /** Returns the field references, except those whose owner is an array or unreadable. */
     public List<MemberReference> fields() {
         return members(FIELD);
     }
 
-    /** The methods of classes that code names; in the same way. */
+    /** Returns the references to methods of classes (not interfaces), with the same exceptions as {@link #fields}. */
     public List<MemberReference> methods() {
         return members(METHOD);
     }
@@ -108,7 +108,7 @@ public final class ConstantPool {
         return members;
     }
 
-    /** The texts that are constants of the code. */
+    /** Returns the string constants. */
     public List<String> strings() {
         List<String> strings = new ArrayList<>();
         for (int i = 1; i < entries.length; i++) {
@@ -122,9 +122,9 @@ public final class ConstantPool {
     }
 
     /**
-     * Whether some text in the pool ends in a certain way.
+     * Whether any UTF-8 entry of the pool ends with the given bytes.
      *
-     * @param wanted the ending, letters of ASCII
+     * @param wanted the suffix, in ASCII
      */
     public boolean hasTextEnding(byte[] wanted) {
         for (int each : entries) {

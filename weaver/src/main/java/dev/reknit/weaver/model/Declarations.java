@@ -13,7 +13,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the annotations that hold for the methods of a class, wherever Java lets them stand:
+ * Finds the annotations that apply to the methods of a class. It searches in this order:
  *
  * <ol>
  *   <li>on the method;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *       {@code equals}, {@code hashCode} and {@code toString}.
  * </ol>
  *
- * <p>In each place an annotation may be {@linkplain Carriers carried} by another. For one thread.
+ * <p>In each place, the annotation may come from a {@linkplain Carriers composed annotation}. Not thread-safe.
  */
 public final class Declarations {
     private static final Set<String> OF_OBJECT =
@@ -32,14 +32,14 @@ public final class Declarations {
     private final ClassModel type;
     private final ClassIndex index;
 
-    /** Those that have something to pass on, in the order in which they are asked. */
+    /** The supertypes that pass on annotations, in search order. */
     private final List<ClassModel> above = new ArrayList<>();
 
     /**
-     * An annotation that holds for a method.
+     * An annotation that applies to a method.
      *
-     * @param owner the class on which it stands, or on whose method
-     * @param on the method on which it stands; null for the class
+     * @param owner the class that declares it, on itself or on a method
+     * @param on the method that declares it; null if the class does
      * @param by the binary name of the annotation that carries it; null for none
      */
     public record Found(
@@ -83,7 +83,7 @@ public final class Declarations {
         return above;
     }
 
-    /** The annotation of a descriptor that holds for a method. */
+    /** Finds the annotation with a descriptor that applies to a method. */
     public Optional<Found> find(MethodModel method, String descriptor) {
         Found own = on(type, method, method.annotations(), descriptor);
         if (own != null || method.isStatic() || method.has(Opcodes.ACC_PRIVATE) || method.isInitializer()) {
@@ -102,7 +102,7 @@ public final class Declarations {
         return on(type, null, type.annotations(), descriptor);
     }
 
-    /** The annotation of a descriptor on the nearest method that has one, of those that a method overrides. */
+    /** Finds an annotation on the nearest overridden method that has it. */
     public Optional<Found> findOnOverridden(MethodModel method, String descriptor) {
         if (method.isStatic() || method.has(Opcodes.ACC_PRIVATE)) {
             return Optional.empty();
@@ -115,15 +115,18 @@ public final class Declarations {
                 .findFirst();
     }
 
-    /** Whether it is one of the methods that every object has; collections call these, and no interface means them. */
+    /**
+     * Whether a method is {@code equals}, {@code hashCode} or {@code toString}. Collections call these, and an
+     * interface's policies are not meant for them.
+     */
     private static boolean isOfObject(MethodModel method) {
         return OF_OBJECT.contains(method.name() + method.descriptor());
     }
 
     /**
-     * The annotation of a descriptor that holds for lambdas which implement this interface.
+     * Finds the annotation with a descriptor that applies to a lambda which implements this interface.
      *
-     * @param lambda one of them
+     * @param lambda the lambda
      */
     public Optional<Found> find(ClassModel.Lambda lambda, String descriptor) {
         Predicate<MethodModel> implemented = each -> each.name().equals(lambda.name())
@@ -150,7 +153,7 @@ public final class Declarations {
     private @Nullable Found on(
             ClassModel owner, @Nullable MethodModel method, List<AnnotationModel> borne, String descriptor) {
         if (method == null && descriptor.equals(Marks.REDUNDANT)) {
-            return null; // On a class it is about the objects.
+            return null; // On a class it applies to instances, not methods.
         }
         Optional<AnnotationModel> itself = AnnotationModel.find(borne, descriptor);
         if (itself.isPresent()) {
@@ -167,8 +170,8 @@ public final class Declarations {
     }
 
     /**
-     * Whether a method of this class implements or overrides one of a supertype. One with other types does so by way of a bridge, which the compiler
-     * adds and which calls it.
+     * Whether a method of this class implements or overrides one of a supertype. If the parameter types differ, it does
+     * so through a compiler-generated bridge method.
      */
     public boolean isImplementedBy(MethodModel above, MethodModel method) {
         if (!above.name().equals(method.name())) {

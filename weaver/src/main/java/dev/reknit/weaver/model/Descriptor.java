@@ -1,6 +1,6 @@
 package dev.reknit.weaver.model;
 
-/** Tells descriptors from what only stands in their place (The Java Virtual Machine Specification, section 4.3). */
+/** Validates field and method descriptors (The Java Virtual Machine Specification, section 4.3). */
 final class Descriptor {
     private static final int MOST_DIMENSIONS = 255;
     private static final int MOST_ARGUMENTS = 255;
@@ -49,7 +49,7 @@ final class Descriptor {
         return found;
     }
 
-    /** Takes a type; returns how many locals it fills, 0 if there is none. */
+    /** Consumes a type, and returns the number of local variable slots that it needs; 0 if it is invalid. */
     private int type() {
         int dimensions = 0;
         while (take('[')) {

@@ -11,9 +11,9 @@ import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Collects what a method does that may change an object. Not among it are reads of fields and arrays, and calls of classes of the JDK whose
- * objects never change, with arguments of such classes: what else is called may change something, or lead to code that does
- * ({@code equals} of an element, for instance).
+ * Collects the instructions of a method that may mutate an object. Reads of fields and arrays are excluded, and so are
+ * calls on immutable JDK classes with immutable arguments. Any other call may mutate something, or run code that does
+ * (an element's {@code equals}, for instance).
  */
 final class Effects extends MethodVisitor {
     private static final Set<String> VALUES = Set.of(
@@ -46,7 +46,9 @@ final class Effects extends MethodVisitor {
         this.owner = owner;
     }
 
-    /** A constructor that no {@code new} came before is the one that this one begins with. */
+    /**
+     * Counts {@code new} instructions. A constructor call without a pending one is {@code this(…)} or {@code super(…)}.
+     */
     @Override
     public void visitTypeInsn(int opcode, String type) {
         created += opcode == Opcodes.NEW ? 1 : 0;

@@ -7,7 +7,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 
-/** Knows whether the value that code stores next is one of its parameters, as it came. */
+/** Tracks whether the value on top of the stack is an unmodified parameter of the method. */
 final class GivenValues extends MethodVisitor {
     private final int locals;
     private boolean given;

@@ -8,13 +8,15 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the names of the methods that are called where a handler would see an error: finally blocks included. */
+/**
+ * Collects the names of the methods called inside a try block whose handler catches errors, including {@code finally}.
+ */
 public final class HandledCalls extends MethodVisitor {
     private final Map<Label, Integer> edges = new HashMap<>();
     private final Set<String> names;
     private int depth;
 
-    /** Creates one that adds to a set. */
+    /** Creates a visitor that adds the names to a set. */
     public HandledCalls(@Nullable MethodVisitor next, Set<String> names) {
         super(OpenedClassReader.ASM_API, next);
         this.names = names;

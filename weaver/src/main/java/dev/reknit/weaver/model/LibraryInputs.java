@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds out whether what a method of a library gives is made of the time or of chance. Libraries are not woven, so nothing records that. */
+/**
+ * Detects whether the result of a library method depends on the clock or on randomness. Libraries are not woven, so
+ * those inputs are not recorded for replay.
+ */
 public final class LibraryInputs {
     private static final String TIME = "the time";
     private static final String CHANCE = "a random source";
@@ -32,11 +35,11 @@ public final class LibraryInputs {
             "java/util/random/RandomGenerator",
             "java/security/SecureRandom");
 
-    /** Code that draws from Kotlin's generator names this, whichever method it calls then. */
+    /** Any use of Kotlin's default random generator reads this field. */
     private static final Use KOTLIN =
             new Use(true, "kotlin/random/Random", "Default", "Lkotlin/random/Random$Default;");
 
-    /** Beginnings of names: these ask the time for a hash table, a cache or a meter, and not for what a program keeps. */
+    /** Prefixes of classes that read the clock only for a hash table, cache or meter, and not for application state. */
     private static final List<String> INNOCENT = List.of(
             "com/fasterxml/jackson/",
             "tools/jackson/",
@@ -49,7 +52,10 @@ public final class LibraryInputs {
 
     private LibraryInputs() {}
 
-    /** Which of the two the use of a library is seen to lead to, in words; empty if to neither. A generator that the caller passes is the caller's affair. */
+    /**
+     * Describes the nondeterministic input that a library call was found to reach; empty if there is none. Randomness
+     * is ignored if the caller passes in a generator.
+     */
     public static Optional<String> of(ClassIndex index, CodeUses code, Use call) {
         if (call.equals(KOTLIN)) {
             return Optional.of(CHANCE);
@@ -71,12 +77,12 @@ public final class LibraryInputs {
         return Optional.empty();
     }
 
-    /** The same for a use of the platform. */
+    /** Like {@link #of}, for a direct use of the JDK. */
     public static Optional<String> ofPlatform(Use use) {
         return isOfTime(use) ? Optional.of(TIME) : Optional.of(CHANCE).filter(any -> isOfChance(use));
     }
 
-    /** Joda-Time takes null for now wherever it is given a time. */
+    /** Whether a call is exempt. Joda-Time methods that take a time read the clock only if that argument is null. */
     private static boolean isInnocent(Use call) {
         return INNOCENT.stream().anyMatch(call.owner()::startsWith)
                 || call.descriptor().contains("Lorg/joda/time/Readable")

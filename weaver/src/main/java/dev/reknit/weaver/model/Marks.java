@@ -1,8 +1,8 @@
 package dev.reknit.weaver.model;
 
-/** The names by which the weaver knows its own traces. */
+/** The names of Reknit's annotations and of the members that the weaver generates. */
 public final class Marks {
-    /** The package that holds everything an application writes; descriptors of annotations begin so. */
+    /** The descriptor prefix of Reknit's annotations. */
     public static final String PACKAGE = "Ldev/reknit/";
 
     /** The descriptor of the annotation that a woven class bears. */
@@ -17,7 +17,7 @@ public final class Marks {
     /** What the names of generated members begin with. */
     public static final String PREFIX = "reknit$";
 
-    /** The constant of a durable class with the names of the classes that its state may have objects of, separated by commas. */
+    /** The constant of a durable class that lists the classes that may occur in its state, separated by commas. */
     public static final String CLASSES = PREFIX + "classes";
 
     /** The constant that marks a durable class whose journaled calls write redo records; lists its hazards. */
@@ -29,16 +29,18 @@ public final class Marks {
     /** The constant that marks a class whose code reports the objects that it passes to unwoven code. */
     public static final String TOUCHES = PREFIX + "touches";
 
-    /** The constant of a tracked class with the names of the fields of its state that are copied, separated by commas. */
+    /**
+     * The constant of a tracked class that lists the state fields that are copied, not tracked, separated by commas.
+     */
     public static final String COPIED = PREFIX + "copied";
 
     /**
-     * The constant of a tracked class with the names of the fields that other classes of its build may write, and which are not
-     * copied since these log that, too; separated by commas. A class without such fields has no such constant.
+     * The constant of a tracked class that lists, separated by commas, the fields that other classes of the same build
+     * may write. They need no copy, because those classes log their writes too. Absent if there are no such fields.
      */
     public static final String NEAR = PREFIX + "near";
 
-    /** Whether a type, by its internal name, is one of Reknit's that an application writes, or that the weaver does. */
+    /** Whether an internal name belongs to Reknit's API package or to its runtime. */
     public static boolean isOurs(String name) {
         int from = PACKAGE.length() - 1;
         return name.startsWith(PACKAGE.substring(1))

@@ -1,7 +1,7 @@
 package dev.reknit.weaver.model;
 
 /**
- * A field or method as code names it, or as its class declares it.
+ * A reference to a field or method, or its declaration.
  *
  * @param owner the internal name of the class: one that declares the member, or inherits it
  */

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param exceptions internal names of the exceptions it declares
  * @param keys the indexes of the parameters that are marked as keys
  * @param writes where its code assigns fields of its own class; empty if the code was not read
- * @param passedOn the call that is all its code makes; empty if it does anything else, or was not read
- * @param unrecorded the sources of time and chance that it asks and no journal can stand in for, as a source has them; empty if it was not
- *     read
+ * @param passedOn the call that it merely delegates to; empty if it does anything else, or was not read
+ * @param unrecorded the clocks and random sources that it uses and the journal cannot record, in source notation; empty
+ *     if the code was not read
  * @param effects what its code does that may change an object; empty if it only reads, or was not read
  * @param callerQuestions the methods by which its code finds out who called it; empty if it does not, or was not read
  */
@@ -39,7 +39,7 @@ public record MethodModel(
      *
      * @param field the field's name
      * @param isStatic whether the field is static
-     * @param isGiven whether it gets a parameter of the method, as it came
+     * @param isGiven whether the assigned value is an unmodified parameter of the method
      */
     public record FieldWrite(String field, boolean isStatic, boolean isGiven) {}
 
@@ -67,7 +67,7 @@ public record MethodModel(
         return (access & flags) == flags;
     }
 
-    /** The same but for the types of its parameters and its result. */
+    /** Returns a copy with a different descriptor. */
     public MethodModel with(String otherDescriptor) {
         return with(otherDescriptor, signature);
     }
@@ -116,7 +116,7 @@ public record MethodModel(
         return Type.getReturnType(descriptor);
     }
 
-    /** Whether it returns a stage, or a future, of which the completion is awaited. */
+    /** Whether it returns a {@code CompletionStage}, {@code CompletableFuture} or {@code Future}. */
     public boolean isAsynchronous() {
         return descriptor.endsWith(")Ljava/util/concurrent/CompletionStage;")
                 || descriptor.endsWith(")Ljava/util/concurrent/CompletableFuture;")
@@ -129,7 +129,7 @@ public record MethodModel(
                 && !descriptor.endsWith("[Lkotlin/coroutines/Continuation;)Ljava/lang/Object;");
     }
 
-    /** Whether it returns a future that says by itself nothing when it completes. */
+    /** Whether it returns a plain {@code Future}, which has no completion callback. */
     public boolean returnsFuture() {
         return descriptor.endsWith(")Ljava/util/concurrent/Future;");
     }

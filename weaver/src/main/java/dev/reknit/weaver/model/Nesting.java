@@ -7,7 +7,7 @@ import java.util.Map;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what a class file says of the classes around and in it. */
+/** Collects a class file's information about its enclosing and nested classes. */
 final class Nesting {
     private final Map<String, String> outerOf = new HashMap<>();
     private final List<String> inner = new ArrayList<>();
@@ -56,7 +56,7 @@ final class Nesting {
 
     private String outermost(String name) {
         String found = name;
-        for (int steps = outerOf.size(); steps >= 0; steps--) { // damaged class files have circles
+        for (int steps = outerOf.size(); steps >= 0; steps--) { // bounded: damaged files may have cycles
             String next = outerOf.get(found);
             if (next == null) {
                 return found;

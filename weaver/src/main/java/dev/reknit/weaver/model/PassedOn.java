@@ -10,8 +10,8 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees whether a method does nothing but pass its call on: it loads parameters, constants, and perhaps one field as the
- * receiver, calls one method, and returns what that does. Kotlin's checks for null do not count.
+ * Detects whether a method only delegates: it loads parameters, constants, and at most one field as the receiver, calls
+ * one method, and returns the result. Kotlin's null checks are ignored.
  */
 final class PassedOn extends MethodVisitor {
     private static final String KOTLIN_CHECKS = "kotlin/jvm/internal/Intrinsics";
@@ -21,7 +21,7 @@ final class PassedOn extends MethodVisitor {
     private @Nullable Call call;
     private boolean doesMore;
 
-    /** Adds the call to a list when the method's end is seen, if it is all that there is. */
+    /** Creates a visitor that adds the call to a list at the end of the method, if the method only delegates. */
     PassedOn(List<Call> into) {
         super(OpenedClassReader.ASM_API);
         this.into = into;

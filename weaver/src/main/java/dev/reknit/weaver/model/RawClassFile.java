@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A class file, unparsed: answers a few questions by walking through its constant pool (The Java Virtual
- * Machine Specification, sections 4.1 and 4.4). Whatever the bytes are, there is an answer. For one thread.
+ * A class file, unparsed: answers a few questions by walking through its constant pool (The Java Virtual Machine
+ * Specification, sections 4.1 and 4.4). Malformed input never causes an exception. Not thread-safe.
  */
 public final class RawClassFile {
     private static final int POOL = 10;
@@ -23,12 +23,12 @@ public final class RawClassFile {
     private static final int DYNAMIC = 18;
     private static final int UNKNOWN = -1;
 
-    /** Packages of which no class extends one of an application. */
+    /** Platform packages, whose classes never extend application classes. */
     private static final String[] PLATFORM = {"java/", "javax/", "jdk/", "sun/"};
 
     /**
-     * Packages of frameworks that many programs have thousands of classes of. To look at them would be most of what it costs to
-     * find annotations that come from elsewhere.
+     * Packages of large, common frameworks. Scanning their classes would dominate the cost of finding inherited
+     * annotations.
      */
     private static final String[] FRAMEWORKS = {
         "org/springframework/",
@@ -62,7 +62,7 @@ public final class RawClassFile {
         "lombok/"
     };
 
-    /** Programs that people begin with, and annotate. */
+    /** Spring's sample applications, which users do annotate, are exempt from {@code FRAMEWORKS}. */
     private static final String SAMPLES = "org/springframework/samples/";
 
     private static final String VISIBLE = "RuntimeVisibleAnnotations";
@@ -93,9 +93,9 @@ public final class RawClassFile {
     }
 
     /**
-     * Whether any text in the constant pool begins in a certain way; false for what is not a class file.
+     * Whether any UTF-8 entry of the constant pool starts with a prefix; false if the bytes are not a class file.
      *
-     * @param beginning letters of ASCII
+     * @param beginning the prefix, in ASCII
      */
     public boolean hasTextBeginning(String beginning) {
         int at = POOL;
@@ -114,7 +114,7 @@ public final class RawClassFile {
         return false;
     }
 
-    /** The same for several beginnings, of which one is enough. */
+    /** Whether any UTF-8 entry starts with one of several prefixes. */
     public boolean hasTextBeginning(List<String> beginnings) {
         for (String each : beginnings) {
             if (hasTextBeginning(each)) {
@@ -125,9 +125,10 @@ public final class RawClassFile {
     }
 
     /**
-     * The internal names of the types from which the class may have annotations, of which its own bytes tell nothing: its superclass,
-     * its interfaces, those that its lambdas implement, and the annotations of itself and its methods, which may carry others. Those in packages of the platform and of
-     * {@linkplain #isForeign frameworks} are left out. Empty for what is not a class file.
+     * Returns the internal names of the types from which the class may inherit annotations: its superclass, its
+     * interfaces, the interfaces of its lambdas, and the possibly composed annotations on the class and its methods.
+     * Types of the platform and of {@linkplain #isForeign frameworks} are omitted. Empty if the bytes are not a class
+     * file.
      */
     public Set<String> kin() {
         Set<String> names = new LinkedHashSet<>();
@@ -154,14 +155,14 @@ public final class RawClassFile {
                 int unused = attributes(at, names, pool);
             }
         } catch (ArrayIndexOutOfBoundsException damaged) {
-            // What was found until there is all there is.
+            // Return the names found before the damage.
         }
         return names;
     }
 
     /**
-     * As {@link #hasTextBeginning(String)}; remembers what {@link #kin} asks for, so that the pool is gone through once. For what is
-     * cut off, false.
+     * Like {@link #hasTextBeginning(String)}, but also records the offsets that {@link #kin} needs, so that the pool is
+     * scanned only once. Returns false for a truncated file.
      */
     public boolean scan(String beginning) {
         int[] found = new int[entries];
@@ -193,7 +194,7 @@ public final class RawClassFile {
         return false;
     }
 
-    /** What {@code invokedynamic} gives is mostly a lambda. */
+    /** Adds the result types of {@code invokedynamic} instructions, which are mostly the interfaces of lambdas. */
     private void addLambdas(int[] pool, Set<String> names) {
         for (int position : pool) {
             if (position != 0 && bytes[position] == DYNAMIC) {
@@ -227,7 +228,7 @@ public final class RawClassFile {
         }
     }
 
-    /** Passes over fields or methods, and takes their annotations. */
+    /** Skips the fields or methods, collecting their annotations if asked to. Returns the offset after them. */
     private int members(int from, @Nullable Set<String> annotations, int[] pool) {
         int at = from + 2;
         for (int left = unsignedShort(from); left > 0; left--) {
@@ -308,7 +309,7 @@ public final class RawClassFile {
         if (text.indexOf('\uFFFD') < 0) {
             return text;
         }
-        try { // class files have characters beyond 16 bits in a form of their own
+        try { // modified UTF-8 encodes supplementary characters differently
             return new DataInputStream(new ByteArrayInputStream(bytes, at, bytes.length - at)).readUTF();
         } catch (IOException damaged) {
             return null;

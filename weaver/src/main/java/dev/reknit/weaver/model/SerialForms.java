@@ -2,7 +2,7 @@ package dev.reknit.weaver.model;
 
 import java.util.function.Predicate;
 
-/** Recognizes the classes that define a serialized form of their own, through which the runtime saves a library's. */
+/** Recognizes classes with a custom serialized form, which the runtime uses to save library objects. */
 public final class SerialForms {
     private SerialForms() {}
 
@@ -13,7 +13,7 @@ public final class SerialForms {
                 .anyMatch(each -> isLibrary.test(each.name()) && isDefined(each, index));
     }
 
-    /** Returns whether a class declares or inherits one. */
+    /** Returns whether a class declares or inherits a custom serialized form. */
     public static boolean isDefined(ClassModel type, ClassIndex index) {
         if (!index.isSubtype(type.name(), "java/io/Serializable").orElse(false)) {
             return false;

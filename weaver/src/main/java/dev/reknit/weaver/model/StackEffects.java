@@ -3,8 +3,8 @@ package dev.reknit.weaver.model;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * How many slots of stack the instructions without operands take and leave, but for those that only move
- * what is there. The Java Virtual Machine Specification, section 6.5.
+ * The stack slots that each instruction without operands pops and pushes, except for {@code pop}, {@code dup} and
+ * {@code swap}. The Java Virtual Machine Specification, section 6.5.
  */
 public final class StackEffects {
     private static final byte[] TAKEN = new byte[Opcodes.MONITOREXIT + 1];
@@ -30,13 +30,13 @@ public final class StackEffects {
     private StackEffects() {}
 
     private static void arithmetic() {
-        // Of each operation there is one for int, long, float and double, in this order.
+        // Each operation has an int, a long, a float and a double variant, in this order.
         for (int each = Opcodes.IADD; each <= Opcodes.DNEG; each++) {
             int size = 1 + (each & 1);
             boolean negates = each >= Opcodes.INEG;
             range(each, each, negates ? size : 2 * size, size);
         }
-        // Of each of these one for int and one for long; a shift's distance is an int.
+        // Each has an int and a long variant; a shift's distance is always an int.
         for (int each = Opcodes.ISHL; each <= Opcodes.LXOR; each++) {
             int size = 1 + (each & 1);
             boolean shifts = each <= Opcodes.LUSHR;

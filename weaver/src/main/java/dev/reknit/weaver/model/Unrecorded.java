@@ -6,7 +6,7 @@ import java.util.Optional;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.utility.OpenedClassReader;
 
-/** Collects the sources of time and chance that a method asks and that nothing stands in for when it is run again from a journal. */
+/** Collects the clocks and random sources that a method uses and that cannot be recorded for replay from a journal. */
 public final class Unrecorded extends MethodVisitor {
     private static final Map<String, String> SOURCES = Map.of(
             "java/util/concurrent/ThreadLocalRandom.current",
@@ -31,7 +31,7 @@ public final class Unrecorded extends MethodVisitor {
         this.into = into;
     }
 
-    /** The source that a call asks, in words; empty if it is none. */
+    /** Describes the unrecorded source that a call uses; empty if it uses none. */
     public static Optional<String> source(String owner, String name, String descriptor) {
         boolean isOfDate = owner.endsWith("Calendar") && !descriptor.equals("()V");
         return isOfDate ? Optional.empty() : Optional.ofNullable(SOURCES.get(owner + "." + name));

@@ -22,7 +22,7 @@ final class ClassFilter {
         return (includes.isEmpty() || fitsAny(includes, name)) && !excluded;
     }
 
-    /** All are asked, so that each is known to be of use. */
+    /** Tests every pattern, without short-circuiting, so that each one that matches is marked as used. */
     private static boolean fitsAny(List<ClassNamePattern> patterns, String name) {
         boolean fits = false;
         for (ClassNamePattern each : patterns) {
@@ -31,7 +31,7 @@ final class ClassFilter {
         return fits;
     }
 
-    /** Warns of patterns that no class has fitted. */
+    /** Returns a warning for each pattern that matched no class. */
     List<Problem> unmatched() {
         List<Problem> found = new ArrayList<>();
         warn("includes", includes, found);

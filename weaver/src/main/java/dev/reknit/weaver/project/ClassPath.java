@@ -32,7 +32,7 @@ final class ClassPath implements Closeable {
     private final List<Path> elements;
     private final Map<Path, Optional<JarFile>> open = new LinkedHashMap<>();
 
-    /** Creates a class path; what does not exist, or is no archive, is passed over. */
+    /** Creates a class path. Elements that do not exist, and files that are not archives, are ignored. */
     ClassPath(List<Path> elements) {
         this.elements = elements.stream().distinct().filter(Files::exists).toList();
     }
@@ -72,7 +72,7 @@ final class ClassPath implements Closeable {
         }
     }
 
-    /** All files of a name, by where they are; a jar stands for a folder. */
+    /** Returns all files with a name, by location. A jar is treated as a folder in that path. */
     Map<Path, byte[]> all(String file) throws IOException {
         Map<Path, byte[]> found = new LinkedHashMap<>();
         for (Path each : elements) {
@@ -84,7 +84,10 @@ final class ClassPath implements Closeable {
         return found;
     }
 
-    /** Shows all class files of one element, by their names in it; those in folders for newer Javas are left out. */
+    /**
+     * Passes each class file of one element to a consumer, with its relative path. Multi-release versions in a jar are
+     * skipped.
+     */
     static void classFiles(Path element, BiConsumer<String, byte[]> to) throws IOException {
         if (Files.isDirectory(element)) {
             List<Path> files;
@@ -110,7 +113,7 @@ final class ClassPath implements Closeable {
         }
     }
 
-    /** Opens a jar; empty for other files, which stand on class paths too, such as a POM. A jar may begin with a script that runs it. */
+    /** Opens a jar; empty for other files on the class path, such as a POM. A jar may start with a launch script. */
     private static Optional<JarFile> open(Path file, Runtime.Version version) {
         try {
             return Files.isRegularFile(file)

@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The file that will be on the class path with the classes.
+ * The {@code reknit.properties} file that is packaged with the classes.
  *
- * @param settings what it says
- * @param problems what is wrong with it whatever the classes are
+ * @param settings its settings
+ * @param problems the problems that do not depend on the classes
  */
 record ConfigurationFile(Configured settings, List<Problem> problems) {
     static final String NAME = "reknit.properties";

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Modules beside the one that is built, of which classes bear policies that nobody wove: these do nothing when the program runs. A class that
- * another weaver or the agent is to see to is taken for one, too, for nothing tells it apart.
+ * Finds other modules whose classes have unwoven policies, which would have no effect at run time. Classes meant for
+ * another weaver or the agent are reported too, because they look the same.
  */
 final class OtherModules {
     private static final int MOST_NAMES = 3;
@@ -23,7 +23,7 @@ final class OtherModules {
     private OtherModules() {}
 
     /**
-     * Warns of them.
+     * Returns a warning for each module with unwoven policies.
      *
      * @param modules directories and jars
      */

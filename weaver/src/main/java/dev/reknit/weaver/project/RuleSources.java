@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The rules of a build: of the files that are configured, then of {@code reknit.rules} in the project's folder, then of
- * those on the class path.
+ * The rules of a build, in order: those of the configured files, of {@code reknit.rules} in the project's folder, and
+ * of the files on the class path.
  *
  * @param book the rules; none if a file has an error
- * @param own those of the files that are in the project
- * @param problems what is wrong with the files, and what may be meant otherwise
+ * @param own the rule files inside the project's folder
+ * @param problems the errors and warnings of the files
  */
 record RuleSources(RuleBook book, List<RuleFile> own, List<Problem> problems) {
     /**
@@ -64,7 +64,7 @@ record RuleSources(RuleBook book, List<RuleFile> own, List<Problem> problems) {
         return problems.stream().anyMatch(each -> each.severity() == Problem.Severity.ERROR);
     }
 
-    /** Short, and the same on every machine, since reports are compared. */
+    /** Returns a short name for a file. It is the same on every machine, so that reports can be compared. */
     private static String name(Path project, Path file) {
         Path shown = file.startsWith(project)
                 ? project.relativize(file)
@@ -72,7 +72,10 @@ record RuleSources(RuleBook book, List<RuleFile> own, List<Problem> problems) {
         return shown.toString().replace('\\', '/');
     }
 
-    /** A warning for each rule of the project that selected no method; those that a jar brings along are for many. */
+    /**
+     * Returns a warning for each of the project's rules that selected no method. Rules from jars are exempt, because
+     * they serve many projects.
+     */
     List<Problem> unmatched(Collection<String> matched) {
         return RuleBook.of(own).unmatched(matched);
     }

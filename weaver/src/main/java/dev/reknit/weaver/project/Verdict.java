@@ -6,7 +6,7 @@ import dev.reknit.weaver.check.Problem;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Logs all problems of a project, then decides whether the build continues. For one use. */
+/** Logs all problems of a project, then decides whether the build continues. Each instance is used once. */
 final class Verdict {
     private final WovenProject project;
     private final WeaveOptions options;

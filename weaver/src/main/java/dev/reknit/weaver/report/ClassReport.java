@@ -10,14 +10,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What weaving did to one class. Immutable.
+ * The weave report of one class. Immutable.
  *
  * @param className its binary name
  * @param guards each guarded member with its plan
- * @param problems what was wrong; each once, though an annotation of the class is checked with each method
- * @param rules the places of the rules that selected a method
+ * @param problems the errors and warnings, without the duplicates that arise from checking a class annotation for each
+ *     method
+ * @param rules the locations of the rules that selected a method
  * @param state the fields of its objects that checkpointed calls restore, and how; empty if none do
- * @param durable how its objects outlive the process; null if they do not
+ * @param durable the durability settings; null if the class is not durable
  * @param declared the abstract methods of an interface, whose policies apply to its implementations
  */
 public record ClassReport(
@@ -39,12 +40,12 @@ public record ClassReport(
         this(className, guards, problems, rules, state, durable, List.of());
     }
 
-    /** A report of a class that no rule is about. */
+    /** Creates the report of a class without rules or state. */
     public ClassReport(String className, List<Guarded> guards, List<Problem> problems) {
         this(className, guards, problems, Set.of(), List.of(), null);
     }
 
-    /** The same, but for what was wrong. */
+    /** Returns a copy with different problems. */
     public ClassReport withProblems(List<Problem> others) {
         return new ClassReport(className, guards, others, rules, state, durable, declared);
     }
@@ -58,7 +59,7 @@ public record ClassReport(
         state = List.copyOf(state);
     }
 
-    /** Whether there is nothing to tell. */
+    /** Whether there is nothing to report. */
     boolean isEmpty() {
         return guards.isEmpty() && declared.isEmpty() && problems.isEmpty() && state.isEmpty() && durable == null;
     }
@@ -80,11 +81,11 @@ public record ClassReport(
      * A policy of a plan.
      *
      * @param name the annotation
-     * @param attributes what was written, in that order, then what else is configured
-     * @param source where it stands: {@code method}, {@code class}, {@code field} or {@code rule}
-     * @param inheritedFrom where it comes from if not from the method or its class itself: the binary name of the superclass or interface,
-     *     with the method that it stands on if any, and {@code @} with the name of the annotation that carries it; else null
-     * @param rule the place of the rule; null if no rule added the policy
+     * @param attributes the explicit attributes in source order, followed by those that only the configuration sets
+     * @param source where it is declared: {@code method}, {@code class}, {@code field} or {@code rule}
+     * @param inheritedFrom the origin of an inherited or composed policy: the binary name of the supertype, the method
+     *     that declares it if any, and {@code @} plus the name of the composed annotation if any; otherwise null
+     * @param rule the location of the rule; null if no rule added the policy
      */
     public record PolicyInPlan(
             String name,
@@ -95,7 +96,8 @@ public record ClassReport(
         /**
          * The policy of an annotation.
          *
-         * @param origins by attribute, where a value came from if not from where the policy stands
+         * @param origins the origin of each attribute value that was set somewhere other than in the policy's
+         *     declaration
          */
         public static PolicyInPlan of(
                 AnnotationValues annotation,
@@ -113,12 +115,12 @@ public record ClassReport(
     }
 
     /**
-     * A value that was written.
+     * An attribute that was set explicitly.
      *
      * @param value in the form that {@link dev.reknit.weaver.model.AnnotationModel#values()} has
      * @param isDefault whether the value would be the same if it had not been written
-     * @param origin the rule ({@code reknit.rules:3}) or the setting ({@code reknit.properties:7 KEY}) that gave it; null
-     *     if it is from where the policy stands
+     * @param origin the rule ({@code reknit.rules:3}) or the setting ({@code reknit.properties:7 KEY}) that set it;
+     *     null if the policy's declaration did
      */
     public record Attribute(
             String name,

@@ -5,17 +5,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the objects of a class outlive the process.
+ * The durability settings of a class.
  *
- * @param name what they are called in the store
- * @param key the field that tells one from the other; null if there is none
+ * @param name the name of the class in the store
+ * @param key the field that identifies an object; null if there is none
  * @param store the name of the store
  * @param every after how many calls a checkpoint is written; 0 for none
- * @param interval after how much time: {@code 30 SECONDS}, or {@code AUTO}; null for none
+ * @param interval the time between checkpoints: {@code 30 SECONDS}, or {@code AUTO}; null for none
  * @param keep how many checkpoints are kept
- * @param recover when an object gets its state
+ * @param recover when an object's state is recovered
  * @param callsReason why journaled calls are logged as calls; null if their effects are logged
- * @param journal the methods of which calls are written to the journal
+ * @param journal the journaled methods
  */
 public record DurableObjects(
         String name,
@@ -28,10 +28,10 @@ public record DurableObjects(
         @Nullable String callsReason,
         List<Entry> journal) {
     /**
-     * A method of which calls are written to the journal.
+     * A journaled method.
      *
      * @param member as messages show it
-     * @param name what it is called there
+     * @param name its name in the journal
      */
     public record Entry(String member, String name, long version, String durability) {}
 

@@ -14,12 +14,9 @@ import java.util.Map;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a report for programs. */
+/** Formats a report as JSON. */
 final class JsonReport {
-    /**
-     * Goes up when a reader of the earlier form would misread the new one; members may be added
-     * without.
-     */
+    /** Incremented when a reader of the old format would misread the new one. Adding members needs no new version. */
     private static final int VERSION = 1;
 
     private JsonReport() {}

@@ -3,22 +3,22 @@ package dev.reknit.weaver.report;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of a field when a checkpointed call fails, as far as its class and declared type tell.
+ * How a field is rolled back when a checkpointed call fails, judging by its class and its declared type.
  *
- * @param reason when it is copied, why, and what to do about it; or why it is refused; or that it is tracked
- *     though it is not private; null for the others
+ * @param reason why the field is copied (with the remedy), is unsupported, or is tracked although it is not private;
+ *     otherwise null
  */
 public record StateField(
         String name, Handling handling, @Nullable String reason) {
-    /** How it gets back what it had. */
+    /** The way in which a field's value is restored. */
     public enum Handling {
         /** It never changes. */
         SHARED,
-        /** Its changes are logged, and taken back. */
+        /** Its changes are recorded in the undo log, and rolled back from there. */
         TRACKED,
-        /** What it holds is copied. */
+        /** Its value is copied. */
         COPIED,
-        /** It cannot be put back. */
+        /** It cannot be rolled back. */
         REFUSED
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import net.bytebuddy.jar.asm.Type;
 
-/** Writes a report for people. */
+/** Formats a report as human-readable text. */
 final class TextReport {
     private final StringBuilder text = new StringBuilder();
 
@@ -67,7 +67,7 @@ final class TextReport {
         }
     }
 
-    /** Fields of which the same is to be said share a line. */
+    /** Prints the state fields. Those with the same handling and reason share a line. */
     private void state(List<StateField> fields) {
         for (StateField.Handling handling : StateField.Handling.values()) {
             Map<String, List<String>> names = new LinkedHashMap<>();

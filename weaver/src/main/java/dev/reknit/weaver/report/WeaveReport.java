@@ -8,16 +8,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
 /**
- * What weaving did to many classes. Safe for use by several threads; classes that are added while it is read may
- * be missing.
+ * The weave report of a set of classes. Safe for use by several threads; classes that are added while it is read may be
+ * missing.
  */
 public final class WeaveReport {
     private final Map<String, ClassReport> classes = new ConcurrentSkipListMap<>();
 
-    /**
-     * Adds a class, in place of an earlier report on a class of that name. One without guards and
-     * problems is left out.
-     */
+    /** Adds or replaces the report of a class. An empty report removes the class. */
     public void add(ClassReport report) {
         if (report.isEmpty()) {
             classes.remove(report.className());
@@ -31,7 +28,7 @@ public final class WeaveReport {
         return List.copyOf(classes.values());
     }
 
-    /** The problems of a severity, by class; each once, though an annotation is looked at with each class that inherits it. */
+    /** Returns the problems of a severity, ordered by class. A problem that several classes inherit is listed once. */
     public List<Problem> problems(Severity severity) {
         return classes.values().stream()
                 .flatMap(each -> each.problems().stream())
@@ -81,12 +78,12 @@ public final class WeaveReport {
     /**
      * The sums of a report.
      *
-     * @param classes in which something is guarded
-     * @param methods that are guarded
-     * @param fields that are guarded
-     * @param refused members, or classes as a whole, with an error
-     * @param errors all of them
-     * @param warnings all of them
+     * @param classes the number of classes with a guarded member
+     * @param methods the number of guarded methods
+     * @param fields the number of guarded fields
+     * @param refused the number of members, or whole classes, with an error
+     * @param errors the number of errors
+     * @param warnings the number of warnings
      */
     public record Totals(int classes, int methods, int fields, int refused, int errors, int warnings) {}
 }

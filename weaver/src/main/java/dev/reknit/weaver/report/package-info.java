@@ -1,7 +1,4 @@
-/**
- * What weaving did, for people and programs. Start reading at {@link
- * dev.reknit.weaver.report.WeaveReport}.
- */
+/** The weave report, as text and as JSON. Start reading at {@link dev.reknit.weaver.report.WeaveReport}. */
 @NullMarked
 package dev.reknit.weaver.report;
 

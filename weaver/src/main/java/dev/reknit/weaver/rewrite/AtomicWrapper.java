@@ -2,7 +2,10 @@ package dev.reknit.weaver.rewrite;
 
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** Where all that a call changes is kept or taken back. The Java that it amounts to stands with {@link dev.reknit.runtime.durable.AtomicGate}. */
+/**
+ * Generates the state tier of an {@code @Atomic} method, which commits or rolls back all changes of a call.
+ * {@link dev.reknit.runtime.durable.AtomicGate} shows the equivalent Java code.
+ */
 final class AtomicWrapper extends StateWrapper {
     private static final String OPEN = "(Ljava/lang/Object;[Ljava/lang/Object;)L" + Names.ATOMIC_CALL + ";";
 

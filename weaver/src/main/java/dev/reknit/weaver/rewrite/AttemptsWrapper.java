@@ -10,8 +10,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Writes the code of the tier about attempts around a call of the next. The Java that it amounts to stands with {@link
- * dev.reknit.runtime.Gate}. Frames are written by hand, so that no other class is looked at.
+ * Generates the attempts tier, which wraps a call of the next tier. {@link dev.reknit.runtime.Gate} shows the
+ * equivalent Java code. Stack map frames are written explicitly, so that no other class has to be read.
  */
 final class AttemptsWrapper {
     private static final String SELF_AND_ARGUMENTS = "Ljava/lang/Object;[Ljava/lang/Object;";
@@ -33,7 +33,7 @@ final class AttemptsWrapper {
     private final int way;
     private final boolean passesResult;
 
-    /** The locals of the way and the tickets, as frames have them. */
+    /** The frame types of the locals that hold the policy chain ({@code Way}) and the admission tickets. */
     private final List<Object> passed = new ArrayList<>();
 
     private AttemptsWrapper(Emitter emit, String owner, Constant gate, MethodPlan method) {
@@ -52,12 +52,12 @@ final class AttemptsWrapper {
         }
     }
 
-    /** Attempts of a method that the caller waits for. */
+    /** Generates the attempts tier of a blocking method. */
     static void attempts(Emitter emit, String owner, Constant gate, MethodPlan method, String inner) {
         new AttemptsWrapper(emit, owner, gate, method).attempts(inner);
     }
 
-    /** Attempts of a method that returns a stage. */
+    /** Generates the attempts tier of a method that returns a stage. */
     static void stages(Emitter emit, String owner, Constant gate, MethodPlan method, String inner) {
         new AttemptsWrapper(emit, owner, gate, method).stages(inner);
     }
@@ -125,7 +125,10 @@ final class AttemptsWrapper {
         emit.returnUnboxed();
     }
 
-    /** Anything may be an object that does its work later. */
+    /**
+     * Lets the gate inspect a result declared as {@code Object}, which may turn out to be a future or other deferred
+     * work.
+     */
     private void look(int result) {
         if (emit.result().getDescriptor().equals("L" + Names.OBJECT + ";")) {
             gate.load(code, owner);
@@ -186,7 +189,7 @@ final class AttemptsWrapper {
         }
     }
 
-    /** Begins a call: passes each admission and keeps its ticket. */
+    /** Generates the start of a call: enters each admission and stores its ticket. */
     private void enter(List<Object> locals) {
         if (tickets.length == 0) {
             gate.load(code, owner);
@@ -208,8 +211,9 @@ final class AttemptsWrapper {
     }
 
     /**
-     * Loads the way. Most objects are of the class itself, which compiled code knows from a pointer that it has loaded
-     * anyway; asking for their class, as the gate does, takes three loads, one after the other.
+     * Loads the policy chain ({@code Way}) for the receiver's class. Most receivers are of the declaring class itself,
+     * which JIT-compiled code can test with a pointer that it has already loaded. The gate's general lookup takes three
+     * dependent loads.
      */
     private void findWay(List<Object> locals) {
         if (emit.isOfOwner()) {
@@ -241,7 +245,7 @@ final class AttemptsWrapper {
         emit.callRuntime(Names.GATE, name, "(Ljava/lang/Object;)L" + Names.WAY + ";");
     }
 
-    /** Leaves, innermost first; goes elsewhere if a policy wants its layer asked. */
+    /** Leaves the admissions, innermost first. Jumps to {@code elsewhere} if a policy needs the slow path. */
     private void leave(List<Object> locals, int result, Label elsewhere) {
         if (tickets.length == 0) {
             tellOfSuccess(locals);
@@ -276,7 +280,7 @@ final class AttemptsWrapper {
         }
     }
 
-    /** Where no admission is there to count the call. */
+    /** Reports a success directly, for methods that have no admission to count the call. */
     private void tellOfSuccess(List<Object> locals) {
         Label told = new Label();
         code.visitVarInsn(Opcodes.ALOAD, way);
@@ -292,7 +296,7 @@ final class AttemptsWrapper {
         code.visitFieldInsn(Opcodes.GETFIELD, Names.WAY, "slot" + slot, "L" + Names.ADMISSION + ";");
     }
 
-    /** Loads the way and an array of the tickets; nulls where there are no slots. */
+    /** Loads the policy chain and an array of the tickets, or two nulls if there are no slots. */
     private void loadPassed() {
         if (tickets.length == 0) {
             code.visitInsn(Opcodes.ACONST_NULL);

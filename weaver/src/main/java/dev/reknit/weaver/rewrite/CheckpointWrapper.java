@@ -2,7 +2,10 @@ package dev.reknit.weaver.rewrite;
 
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** Where the state is put back if the call fails. The Java that it amounts to stands with {@link dev.reknit.runtime.state.CheckpointGate}. */
+/**
+ * Generates the state tier of a checkpointed method, which rolls the state back if the call fails.
+ * {@link dev.reknit.runtime.state.CheckpointGate} shows the equivalent Java code.
+ */
 final class CheckpointWrapper extends StateWrapper {
     private static final String OPEN = "(Ljava/lang/Object;[Ljava/lang/Object;)L" + Names.SCOPE + ";";
 
@@ -14,8 +17,8 @@ final class CheckpointWrapper extends StateWrapper {
      * Creates one for a method.
      *
      * @param arguments whether the arguments are part of the state
-     * @param testsResult whether a result may turn out not to be accepted
-     * @param handsOut whether a result may be a part of a durable state
+     * @param testsResult whether a policy may reject the result
+     * @param handsOut whether the result may be an object within durable state
      */
     CheckpointWrapper(Emitter emit, boolean arguments, boolean testsResult, boolean handsOut) {
         super(emit, Names.SCOPE);

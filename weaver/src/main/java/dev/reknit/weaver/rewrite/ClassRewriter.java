@@ -33,9 +33,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites a class as its plan says. Each guarded method's code moves to a private method, and
- * a call of it through the runtime takes its place; the runtime's objects are static constants,
- * made first thing in the class's initializer. Nothing else of the class changes.
+ * Rewrites a class according to its plan. Each guarded method's body moves to a private method, and is replaced by a
+ * wrapper that calls it through the runtime. The runtime's objects are static constants, created at the start of the
+ * class initializer.
  *
  * <p>The constants are in the class itself, not in a holder class: the agent would have to define that in other
  * people's class loaders, and the first call would load one more class. The new methods are private, so that a
@@ -48,19 +48,22 @@ public final class ClassRewriter extends ClassVisitor {
     private final ClassPlan plan;
     private final ClassModel type;
     private final @Nullable Long serialVersion;
-    // By name and descriptor: to hash a plan means to hash all of it, and to link the code that does.
+    // The gates by method name and descriptor. A plan is no key: hashing it would traverse all of it, and would link
+    // the record's {@code hashCode} at start-up.
     private final Map<String, Constant> gates = new LinkedHashMap<>();
     private final Map<String, Constant> stateGates = new LinkedHashMap<>();
     private final Map<FieldModel, Constant> redundantFields = new LinkedHashMap<>();
     private final Set<String> plainReads;
 
-    /** For each workflow, the methods whose calls it cannot leave without running a handler. */
+    /**
+     * For each workflow, the methods that it calls inside a {@code finally}-protected block or one that catches errors.
+     */
     private final Map<String, Set<String>> handled = new LinkedHashMap<>();
 
     private Function<MethodModel, @Nullable LoggingBody> loggingBodies = method -> null;
     private @Nullable Constant durable;
 
-    /** Which methods do all that they do with the monitor of their object, by name and descriptor. */
+    /** The methods that do all their work under their object's monitor, by name and descriptor. */
     private Set<String> exclusive = Set.of();
 
     private boolean initialized;
@@ -99,9 +102,9 @@ public final class ClassRewriter extends ClassVisitor {
     }
 
     /**
-     * The same, after another visitor.
+     * Weaves a class file, with another visitor ahead of the rewriter.
      *
-     * @param before makes it from the class file and the rewriter, which is to follow
+     * @param before creates that visitor from the class reader and the rewriter to which it must delegate
      */
     public static byte[] rewrite(
             byte[] classFile,
@@ -120,7 +123,10 @@ public final class ClassRewriter extends ClassVisitor {
         }
     }
 
-    /** Has methods about state take the monitor of their object around all else if they take it around all that they do; the class is as it was before weaving. */
+    /**
+     * Finds the methods with a state tier that do all their work under their object's monitor. Their wrappers acquire
+     * the monitor before opening a scope. {@code original} is the unwoven class.
+     */
     public void takeMonitorsAs(ClassReader original) {
         if (!stateGates.isEmpty() && !type.isInterface()) {
             Set<String> candidates = new HashSet<>(stateGates.keySet());
@@ -134,9 +140,9 @@ public final class ClassRewriter extends ClassVisitor {
     }
 
     /**
-     * Has checkpointed methods call bodies that log what they change.
+     * Makes checkpointed methods call the variants of their bodies that write an undo log.
      *
-     * @param bodies gives that body; null for a method that has none
+     * @param bodies returns that variant for a method, or null if it has none
      */
     public void callLoggingBodies(Function<MethodModel, @Nullable LoggingBody> bodies) {
         loggingBodies = bodies;
@@ -153,9 +159,9 @@ public final class ClassRewriter extends ClassVisitor {
     }
 
     /**
-     * Has objects of the class be told of at the end of their construction, if the plan says that they outlive the process.
+     * Makes constructors register each new object with the runtime, if the plan declares the class durable.
      *
-     * @param classes the names of the classes of which their state may have objects, separated by commas
+     * @param classes the names of the classes that may occur in its state, separated by commas
      */
     public void makeDurable(String classes) {
         if (plan.durable() != null) {
@@ -187,7 +193,7 @@ public final class ClassRewriter extends ClassVisitor {
         return method.name() + method.descriptor();
     }
 
-    /** A visitor before this one may have stated the serial version already. */
+    /** Notes whether an earlier visitor has already added {@code serialVersionUID}. */
     @Override
     public @Nullable FieldVisitor visitField(
             int access, String name, String descriptor, @Nullable String signature, @Nullable Object value) {
@@ -220,7 +226,10 @@ public final class ClassRewriter extends ClassVisitor {
                 : front(code, name, descriptor, body);
     }
 
-    /** Has the front of replicas pass on what the application wrote; lambdas run for the replica that made them. */
+    /**
+     * Adds the prologue by which the proxy of a replicated object forwards calls. Lambda bodies get none: they run on
+     * the replica that created them.
+     */
     private MethodVisitor front(MethodVisitor code, String name, String descriptor, String body) {
         MethodModel method =
                 plan.replicas() == null ? null : type.method(name, descriptor).orElse(null);
@@ -253,7 +262,7 @@ public final class ClassRewriter extends ClassVisitor {
             MethodPlan method, int access, @Nullable String signature, String @Nullable [] exceptions) {
         MethodModel model = method.method();
         boolean twoTiers = method.hasAttempts() && method.hasState();
-        // The monitor is held for an attempt and what becomes of the state in it, not while waiting for the next.
+        // The monitor is held during an attempt and its commit or rollback, but not between attempts.
         int monitor = access & Opcodes.ACC_SYNCHRONIZED;
         int outer = method.hasAttempts() ? access & ~Opcodes.ACC_SYNCHRONIZED : access;
         // Not synthetic: debuggers would not stop in the body, and its lines would not count for coverage.
@@ -323,7 +332,7 @@ public final class ClassRewriter extends ClassVisitor {
         return emit;
     }
 
-    /** {@code locked}: the tier that takes the object's monitor first; null if there is none. */
+    /** Generates the state tier. {@code locked} names the method that acquires the monitor first, or is null. */
     private Emitter writeState(MethodPlan method, MethodVisitor code, String inner, @Nullable String locked) {
         if (locked == null) {
             return writeScope(method, code, inner, false);
@@ -432,7 +441,7 @@ public final class ClassRewriter extends ClassVisitor {
         return all;
     }
 
-    /** Makes the constants before anything else of the class's initializer runs. */
+    /** Creates the constants at the start of the class initializer. */
     private final class Initializer extends MethodVisitor {
         Initializer(MethodVisitor next) {
             super(OpenedClassReader.ASM_API, next);

@@ -19,19 +19,19 @@ record Constant(
         String member,
         @Nullable String descriptor,
         @Nullable Integer number) {
-    /** How much stack its making takes: a lookup, two texts, a number. */
+    /** The stack slots needed to create it: a lookup, two strings and a number. */
     static final int STACK = 4;
 
     String fieldDescriptor() {
         return "L" + type + ";";
     }
 
-    /** Reads it. */
+    /** Generates code that loads the constant. */
     void load(MethodVisitor code, String owner) {
         code.visitFieldInsn(Opcodes.GETSTATIC, owner, field, fieldDescriptor());
     }
 
-    /** Makes it; in the initializer of the class. */
+    /** Generates the class initializer's code that creates the constant. */
     void initialize(MethodVisitor code, String owner) {
         StringBuilder parameters = new StringBuilder("(L").append(Names.LOOKUP).append(";Ljava/lang/String;");
         code.visitMethodInsn(

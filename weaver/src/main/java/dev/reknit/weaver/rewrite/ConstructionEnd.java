@@ -7,11 +7,11 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Tells the gate of a durable class that an object was constructed, wherever a constructor returns. One that calls another of
- * the same class leaves it to that; so the end of the object's construction may be ahead, with what the first of them still does.
+ * Notifies the gate of a durable class at each return from a constructor. A constructor that delegates with
+ * {@code this(…)} leaves this to the other one, so the rest of its body runs after the notification.
  */
 final class ConstructionEnd extends MethodVisitor {
-    /** The gate, the object. */
+    /** The stack slots for the gate and the object. */
     private static final int STACK = 2;
 
     private final ClassModel type;

@@ -15,10 +15,10 @@ import net.bytebuddy.jar.asm.Type;
  * come after the parameters, in the order in which they are declared.
  */
 final class Emitter {
-    /** What a call into the runtime may have on the stack before the array of parameters. */
+    /** The maximum number of stack slots below the parameter array in a call into the runtime. */
     private static final int PASSED_STACK = 6;
 
-    /** What the making of the array takes: itself, twice, an index, a number of two slots. */
+    /** The stack slots needed to fill the array: two references to it, an index, and a two-slot value. */
     private static final int ARRAY_STACK = 5;
 
     private final MethodVisitor code;
@@ -80,15 +80,15 @@ final class Emitter {
     }
 
     /**
-     * Ends the code: its stack holds at most all parameters and a log, or what goes before an array of them (a gate, a run, a way,
-     * tickets, an outcome, the object) and the making of the array.
+     * Sets the maximum stack size and locals. The stack holds either all parameters plus an undo log, or the runtime's
+     * arguments (gate, run, policy chain, tickets, outcome, receiver) plus the slots to fill the parameter array.
      */
     void visitMaxs() {
         int arguments = Type.getArgumentsAndReturnSizes(method.descriptor()) >> 2;
         code.visitMaxs(Math.max(arguments + 1, PASSED_STACK + ARRAY_STACK), nextLocal);
     }
 
-    /** Calls a method of the same class that has the same parameters, with them. */
+    /** Calls a method of the same class and descriptor, passing on the parameters. */
     void callWithParameters(String name) {
         int local = 0;
         if (!method.isStatic()) {
@@ -102,7 +102,7 @@ final class Emitter {
         code.visitMethodInsn(opcode, owner, name, method.descriptor(), isInterface);
     }
 
-    /** Calls the body that logs, with a log and the parameters. */
+    /** Calls the body that writes an undo log, passing the log and the parameters. */
     void callWithLog(LoggingBody body, int log) {
         int local = 0;
         if (!method.isStatic()) {
@@ -117,12 +117,12 @@ final class Emitter {
         code.visitMethodInsn(opcode, owner, body.name(), body.descriptor(), isInterface);
     }
 
-    /** Whether the method is called on no object, or on objects of the class itself only. */
+    /** Whether the method is static, or its class is final so that the receiver is always of exactly that class. */
     boolean isOfOwner() {
         return method.isStatic() || isFinal;
     }
 
-    /** Whether objects can be of the class itself, and code can name it. */
+    /** Whether the owner is a class, not an interface, and its class file version allows class literals. */
     boolean canNameOwner() {
         return classConstants && !isInterface;
     }
@@ -151,7 +151,7 @@ final class Emitter {
         box(parameters[key]);
     }
 
-    /** Whether a parameter is an object. */
+    /** Whether any parameter has a reference type. */
     boolean hasObjects() {
         return Arrays.stream(parameters).anyMatch(each -> each.getSort() >= Type.ARRAY);
     }
@@ -222,7 +222,7 @@ final class Emitter {
         code.visitInsn(result().getOpcode(Opcodes.IRETURN));
     }
 
-    /** The result as a frame has it; nothing for {@code void}. */
+    /** Returns the frame type of the result; empty for {@code void}. */
     List<Object> resultFrame() {
         return result() == Type.VOID_TYPE ? List.of() : List.of(frameType(result()));
     }
@@ -232,7 +232,7 @@ final class Emitter {
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, runtimeClass, name, descriptor, false);
     }
 
-    /** Has a range of code caught by a handler, whatever it throws. */
+    /** Registers a catch-all handler for a range of code. */
     void protect(Label from, Label to, Label handler) {
         code.visitTryCatchBlock(from, to, handler, null);
     }
@@ -245,7 +245,7 @@ final class Emitter {
         }
     }
 
-    /** Loads a number from 0 on. */
+    /** Loads a non-negative int constant. */
     static void pushInt(MethodVisitor code, int value) {
         if (value <= 5) {
             code.visitInsn(Opcodes.ICONST_0 + value);
@@ -260,7 +260,7 @@ final class Emitter {
         return type.getSort() < Type.ARRAY;
     }
 
-    /** A type as a frame has it. */
+    /** Converts a type to its representation in a stack map frame. */
     static Object frameType(Type type) {
         return switch (type.getSort()) {
             case Type.BOOLEAN, Type.CHAR, Type.BYTE, Type.SHORT, Type.INT -> Opcodes.INTEGER;
@@ -275,7 +275,7 @@ final class Emitter {
         };
     }
 
-    /** The class that holds a primitive as an object. */
+    /** The wrapper class of a primitive type, and its unboxing method. */
     private record Boxing(String owner, String unbox) {
         static Boxing of(Type type) {
             return switch (type.getSort()) {

@@ -4,7 +4,10 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
-/** How a value of a type goes to a {@link dev.reknit.runtime.encoding.StateWriter} and comes from a reader. */
+/**
+ * Generates the calls that write a value of a type to a {@link dev.reknit.runtime.encoding.StateWriter}, and that read
+ * it back.
+ */
 public final class Encoded {
     private final Type type;
     private final String kind;

@@ -12,8 +12,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the methods of a class that do all they do with the monitor of their object: they are {@code synchronized}, or have {@code synchronized (this)}
- * blocks with nothing around them that could wait for another thread. For those, it is all the same if the monitor is taken a little earlier.
+ * Finds the methods that do all their work under their object's monitor: they are {@code synchronized}, or have
+ * {@code synchronized (this)} blocks and no code outside them that could wait for another thread. Such a method behaves
+ * the same if the monitor is acquired slightly earlier.
  */
 final class ExclusiveMethods extends ClassVisitor {
     private final String owner;
@@ -25,7 +26,7 @@ final class ExclusiveMethods extends ClassVisitor {
         this.owner = owner;
     }
 
-    /** Those of some methods, by name and descriptor. */
+    /** Returns the candidates that are such methods, by name and descriptor. */
     static Set<String> of(ClassReader classFile, Set<String> candidates) {
         ExclusiveMethods all = new ExclusiveMethods(classFile.getClassName());
         classFile.accept(all, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
@@ -56,7 +57,10 @@ final class ExclusiveMethods extends ClassVisitor {
         return blocks;
     }
 
-    /** Whether it or a method of the class that it calls may; {@code callers} are those that are looked at. */
+    /**
+     * Whether a method, or one of the same class that it calls, may wait outside a monitor block. {@code callers} holds
+     * the current call chain, to detect recursion.
+     */
     private boolean mayWaitOutside(String method, Set<String> callers) {
         MonitorBlocks blocks = methods.get(method);
         if (blocks == null || blocks.mayWaitOutside() || !callers.add(method)) {

@@ -9,13 +9,11 @@ import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Fills the redundant fields of an object as soon as its superclass is constructed, so that the rest
- * of the constructor and what it calls may use them. A constructor that calls another of the same
- * class leaves it to that.
+ * Initializes an object's {@code @Redundant} fields right after the superclass constructor returns, so that the rest of
+ * the constructor can use them. A constructor that delegates with {@code this(…)} leaves this to the other one.
  *
- * <p>The call of the superclass's constructor is the first constructor call that no {@code new} came
- * before: compilers write the arguments of the call, with whatever they create, in one line before
- * it.
+ * <p>The {@code super(…)} call is the first constructor call without a pending {@code new}: compilers emit its
+ * arguments, including any objects that they create, directly before it.
  */
 final class FieldFiller extends MethodVisitor {
     /** How much stack it takes to fill a field of an object: the object, the constant, the object. */

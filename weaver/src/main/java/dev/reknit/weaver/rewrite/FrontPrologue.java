@@ -10,16 +10,19 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 
-/** Has a constructor or a method of a class with replicas begin by asking whether it runs for the front. The code stands with {@link ReplicaGate}. */
+/**
+ * Prepends a test to the constructors and methods of a class with replicas: if the receiver is the proxy (the front),
+ * the call is forwarded to the replicas. {@link ReplicaGate} shows the equivalent Java code.
+ */
 final class FrontPrologue extends MethodVisitor {
-    /** The field that only a front has something in. */
+    /** The field that is non-null only in a proxy. */
     static final String FIELD = Marks.PREFIX + "replicas";
 
     static final String FIELD_DESCRIPTOR = "Ljava/lang/Object;";
 
     private static final String GATE = Type.getInternalName(ReplicaGate.class);
 
-    /** Four values, and the making of the array of parameters. */
+    /** The stack slots for four values, plus those needed to fill the parameter array. */
     private static final int STACK = 9;
 
     private final ClassModel type;
@@ -27,7 +30,7 @@ final class FrontPrologue extends MethodVisitor {
     private final String body;
     private final Constant gate;
 
-    /** How many objects of the class were created and are not constructed yet. */
+    /** The number of {@code new} instructions for this class whose constructor call is still pending. */
     private int created;
 
     /**
@@ -43,7 +46,7 @@ final class FrontPrologue extends MethodVisitor {
         this.gate = gate(type);
     }
 
-    /** The constant of a class. */
+    /** Returns the constant that holds a class's gate. */
     static Constant gate(ClassModel type) {
         return new Constant(Marks.PREFIX + "front", GATE, type.binaryName(), null, null);
     }
@@ -108,7 +111,7 @@ final class FrontPrologue extends MethodVisitor {
         super.visitTypeInsn(opcode, of);
     }
 
-    /** A constructor of the class that no {@code new} came before is {@code this(...)}. */
+    /** Detects {@code this(...)}: a call of the class's own constructor without a pending {@code new}. */
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
         if (name.equals("<init>") && owner.equals(type.name())) {

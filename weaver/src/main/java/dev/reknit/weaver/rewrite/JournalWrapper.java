@@ -4,13 +4,19 @@ import java.util.List;
 import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** Where the call is also written to a journal. The Java that it amounts to stands with {@link dev.reknit.runtime.journal.JournalGate}. */
+/**
+ * Generates the state tier of a journaled method. {@link dev.reknit.runtime.journal.JournalGate} shows the equivalent
+ * Java code.
+ */
 final class JournalWrapper extends StateWrapper {
     private static final String OPEN = "(Ljava/lang/Object;)L" + Names.JOURNALED_CALL + ";";
 
     private final boolean hasMonitor;
 
-    /** {@code hasMonitor}: whether the tier around waits until the call is safe, since this one has the object's monitor. */
+    /**
+     * Creates the wrapper. If {@code hasMonitor} is true, this tier holds the object's monitor, so the enclosing tier
+     * waits for the call to become durable.
+     */
     JournalWrapper(Emitter emit, boolean hasMonitor) {
         super(emit, Names.JOURNALED_CALL);
         this.hasMonitor = hasMonitor;

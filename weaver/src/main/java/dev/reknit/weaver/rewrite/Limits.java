@@ -6,8 +6,8 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Keeps a method that has been changed within what the JVM takes, where ASM does not: it would cut off a number of
- * locals that does not fit, and make an attribute of code that it does not know one of the method.
+ * Enforces the JVM's limits on a rewritten method where ASM does not. ASM would silently truncate an oversized count of
+ * locals, and would turn an unknown attribute of the code into an attribute of the method; those are dropped.
  */
 public final class Limits extends MethodVisitor {
     private static final int MOST = 0xFFFF;
@@ -20,31 +20,31 @@ public final class Limits extends MethodVisitor {
         super(OpenedClassReader.ASM_API, next);
     }
 
-    /** Holds a number of things that a class file counts in two bytes against that. */
+    /** Checks that a count fits in the two bytes that a class file has for it. */
     static void check(String what, int number) {
         if (number > MOST) {
             throw ClassFileException.tooLarge(number + " " + what);
         }
     }
 
-    /** Holds a number of members against what a class can have. */
+    /** Checks that a class can have this many members. */
     public static void checkMembers(int number) {
         check("members", number);
     }
 
-    /** Holds an array against what ASM can write into a frame. */
+    /** Checks that ASM can write an array type with this many dimensions into a frame. */
     static void checkDimensions(int number) {
         if (number > MOST_DIMENSIONS) {
             throw ClassFileException.tooLarge(number + " dimensions of an array");
         }
     }
 
-    /** Holds a generated name against what a constant can hold, at three bytes a character. */
+    /** Checks that a generated name fits in a constant, assuming three bytes per character. */
     public static void checkName(String name) {
         check("bytes that a name may take", 3 * name.length());
     }
 
-    /** Holds a generated text against what a constant can hold (JVMS 4.4.7). */
+    /** Checks that a generated string fits in a constant (JVMS 4.4.7). */
     public static void checkText(CharSequence text) {
         check(
                 "bytes of names in one text",

@@ -1,9 +1,9 @@
 package dev.reknit.weaver.rewrite;
 
 /**
- * The body of a method that logs what it changes, beside the one that does not.
+ * The variant of a method body that records its changes in an undo log. It exists alongside the plain body.
  *
- * @param name of the method that has it
+ * @param name the name of the generated method
  * @param descriptor the undo log, and then the parameters of the method itself
  */
 public record LoggingBody(String name, String descriptor) {}

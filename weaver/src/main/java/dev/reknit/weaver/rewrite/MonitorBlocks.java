@@ -13,8 +13,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the code of a method for its {@code synchronized (this)} blocks. A compiler has each covered by a handler that lets go of the monitor; so what
- * is covered by one that begins right behind the taking of the monitor is in the block, wherever it stands.
+ * Finds the {@code synchronized (this)} blocks of a method. Compilers cover each block with a handler that releases the
+ * monitor. Any code covered by the handler whose range starts right after {@code monitorenter} is therefore inside the
+ * block, wherever the compiler placed it.
  */
 final class MonitorBlocks extends MethodVisitor {
     private static final int THIS = 0;
@@ -25,12 +26,12 @@ final class MonitorBlocks extends MethodVisitor {
     private final Set<Label> handlers = new HashSet<>();
     private final Set<Label> passed = new HashSet<>();
 
-    /** Local variables that have the object. */
+    /** The local variables that hold {@code this}. */
     private final Set<Integer> copies = new HashSet<>();
 
     private final Set<String> calledOutside = new LinkedHashSet<>();
 
-    /** How many of the topmost values on the stack are known to be the object. */
+    /** How many values on top of the stack are known to be {@code this}. */
     private int selves;
 
     private boolean entered;
@@ -49,7 +50,7 @@ final class MonitorBlocks extends MethodVisitor {
         }
     }
 
-    /** Whether another class may have a method in the place of this one. */
+    /** Whether a subclass may override the method. */
     boolean isOverridable() {
         return isOverridable;
     }
@@ -59,12 +60,12 @@ final class MonitorBlocks extends MethodVisitor {
         return found;
     }
 
-    /** Whether something around them may wait for another thread, beside methods of the class itself. */
+    /** Whether code outside the blocks may wait for another thread, not counting calls to methods of the same class. */
     boolean mayWaitOutside() {
         return mayWaitOutside;
     }
 
-    /** The methods of the class that are called around them, by name and descriptor. */
+    /** Returns the methods of the same class that are called outside the blocks, by name and descriptor. */
     Set<String> calledOutside() {
         return calledOutside;
     }
@@ -152,7 +153,7 @@ final class MonitorBlocks extends MethodVisitor {
         selves = 0;
     }
 
-    /** Methods that wait for nobody and call no code of the application: what checks of arguments, messages and logging are made of. */
+    /** Methods assumed not to block or call application code, as used in argument checks, messages and logging. */
     private static final class Harmless {
         private static final Set<String> CLASSES = Set.of(
                 "java/lang/String",

@@ -1,8 +1,9 @@
 package dev.reknit.weaver.rewrite;
 
 /**
- * Writes what stands before the tier about state in a method that does all it does with the monitor of its object. Its callers may have the monitor, too,
- * so it is taken first; then none of them ever meets a call that is half done and waits for it. In the language it was written in,
+ * Generates the wrapper around the state tier of a method that does all its work under its object's monitor. Callers
+ * may hold that monitor too, so it is acquired first; then no caller holding it ever has to wait for a half-finished
+ * call. The equivalent Java code is:
  *
  * <pre>{@code
  * GATE.approach(this);                      // may say that it would wait for ever

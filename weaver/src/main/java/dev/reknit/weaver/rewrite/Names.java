@@ -18,7 +18,7 @@ import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.weaver.model.Marks;
 import net.bytebuddy.jar.asm.Type;
 
-/** Names in woven code: what it adds to a class, and what it calls. */
+/** The names that woven code uses: generated members, and the runtime classes that it calls. */
 final class Names {
     static final String GENERATED = Type.getDescriptor(Generated.class);
     static final String GATE = Type.getInternalName(Gate.class);
@@ -44,17 +44,17 @@ final class Names {
 
     private Names() {}
 
-    /** What the outermost tier calls: the next tier, or the body. */
+    /** Returns the name of the method that the outermost tier calls: the next tier, or the body. */
     static String inner(String method) {
         return GuardedMethod.BODY_PREFIX + method;
     }
 
-    /** The body where the next tier has its name. */
+    /** Returns the name of the body in a method with two tiers, where the second tier takes the {@link #inner} name. */
     static String innermost(String method) {
         return GuardedMethod.INNERMOST_PREFIX + method;
     }
 
-    /** The tier about state where the object's monitor is held around it. */
+    /** Returns the name of the {@code synchronized} method that holds the state tier. */
     static String locked(String method) {
         return Marks.PREFIX + "locked$" + method;
     }

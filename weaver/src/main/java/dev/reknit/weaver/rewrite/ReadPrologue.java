@@ -10,11 +10,14 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 
-/** Has a method of a durable class that opens no scope begin by asking whether its object is on several machines. The code stands with {@link ReadGate}. */
+/**
+ * Prepends a test to the methods of a durable class that open no scope: if the object is replicated across machines,
+ * the read goes through the runtime. {@link ReadGate} shows the equivalent Java code.
+ */
 final class ReadPrologue extends MethodVisitor {
     private static final String GATE = Type.getInternalName(ReadGate.class);
 
-    /** Three values, and the making of the array of parameters. */
+    /** The stack slots for three values, plus those needed to fill the parameter array. */
     private static final int STACK = 8;
 
     private final ClassModel type;
@@ -33,7 +36,7 @@ final class ReadPrologue extends MethodVisitor {
         this.body = body;
     }
 
-    /** The constant of a class. */
+    /** Returns the constant that holds a class's gate. */
     static Constant gate(ClassModel type) {
         return new Constant(Marks.PREFIX + "reads", GATE, type.binaryName(), null, null);
     }

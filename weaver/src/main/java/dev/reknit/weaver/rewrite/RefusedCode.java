@@ -4,14 +4,16 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
-/** Has a method throw before its code runs, which stays behind that for the verifier's sake. */
+/**
+ * Makes a method throw on entry. The original code is kept after the throwing call, so that the method still verifies.
+ */
 public final class RefusedCode extends MethodVisitor {
-    /** More than enough, and less than a constant can hold. */
+    /** The maximum length of the message, well within the size limit of a constant. */
     private static final int MOST = 10_000;
 
     private final String why;
 
-    /** Takes what the method is to say. */
+    /** Creates a visitor that makes the method throw with the given message. */
     public RefusedCode(MethodVisitor next, String why) {
         super(OpenedClassReader.ASM_API, next);
         this.why = why;

@@ -11,9 +11,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes what rules gave to a method: the runtime reads policies from annotations, so those of a rule become
- * annotations, in place of what the method had of the same kind. They come after its own, whose order some ask for: JUnit 4
- * takes no notice of {@code @Before} behind an annotation that an override has, too.
+ * Writes the policies that rules add to a method as annotations, because that is where the runtime reads them. They
+ * replace the method's annotations of the same type, and come after its others, whose order can matter: JUnit 4 ignores
+ * a {@code @Before} that follows an annotation which an override also has.
  */
 public final class RuleAnnotations extends MethodVisitor {
     private final Map<String, AnnotationModel> byRule;
@@ -23,7 +23,7 @@ public final class RuleAnnotations extends MethodVisitor {
         this.byRule = byRule;
     }
 
-    /** The visitor to use in place of another; the same where no rule had a part. */
+    /** Wraps a visitor, or returns it unchanged if no rule contributed to the method's policies. */
     public static MethodVisitor of(MethodPlan method, MethodVisitor next) {
         Map<String, AnnotationModel> byRule = new LinkedHashMap<>();
         for (Applied each : method.applied()) {
@@ -35,7 +35,7 @@ public final class RuleAnnotations extends MethodVisitor {
         return byRule.isEmpty() ? next : new RuleAnnotations(next, byRule);
     }
 
-    /** The same for a method that keeps its code, so that what the runtime is to know of its policies is written to it, too. */
+    /** Like {@link #of}, for a method whose body stays in place. Also adds the annotations of {@link WrittenGuards}. */
     public static MethodVisitor ofLoaded(MethodPlan method, MethodVisitor next) {
         Map<String, AnnotationModel> written = new LinkedHashMap<>();
         for (AnnotationModel each : WrittenGuards.of(method)) {

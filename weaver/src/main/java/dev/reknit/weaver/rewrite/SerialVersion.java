@@ -18,9 +18,9 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The serial version that a class has by default. It counts the class's initializer and the flags of its methods, among
- * other things, so a class in which weaving changes these must state the version that it had; otherwise what was serialized
- * before could not be read. Java Object Serialization Specification, section 4.6.
+ * Computes the default {@code serialVersionUID} of a class. It depends, among other things, on the class initializer
+ * and the method modifiers. If weaving changes these, the class must declare its original value, or existing serialized
+ * data would become unreadable. Java Object Serialization Specification, section 4.6.
  */
 public final class SerialVersion {
     private static final int CLASS_FLAGS =
@@ -44,14 +44,14 @@ public final class SerialVersion {
 
     private SerialVersion() {}
 
-    /** The version that a class must state once it is woven as planned; null if it need not. */
+    /** Returns the {@code serialVersionUID} that the woven class must declare, or null if it needs none. */
     static @Nullable Long toKeep(ClassPlan plan, ClassIndex index) {
         ClassModel type = plan.type();
         boolean initialized = type.method("<clinit>", "()V").isPresent();
         return initialized && !losesFlags(plan) ? null : toState(type, index);
     }
 
-    /** Whether a method that counts may give its monitor to a method within. */
+    /** Whether a non-private method may lose its {@code synchronized} modifier to a generated method. */
     private static boolean losesFlags(ClassPlan plan) {
         for (MethodPlan each : plan.methods()) {
             MethodModel method = each.method();
@@ -62,7 +62,10 @@ public final class SerialVersion {
         return false;
     }
 
-    /** The version that a class must state once it has other members or interfaces; null if it need not. */
+    /**
+     * Returns the {@code serialVersionUID} that a class must declare if it gains members or interfaces, or null if it
+     * needs none.
+     */
     public static @Nullable Long toState(ClassModel type, ClassIndex index) {
         boolean fixed = type.isInterface()
                 || (type.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD)) != 0

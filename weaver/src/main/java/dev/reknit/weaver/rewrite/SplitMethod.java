@@ -14,10 +14,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides what is visited of a method: the code goes to the body, which is a method of its own; all
- * that belongs to the method as others see it (annotations, parameter names) stays. When the visit
- * ends, the code that is to stand in the method is written, with its parameters named for debuggers and the line
- * of the method's first statement.
+ * Splits a method in two. The code goes to a separate body method, while the metadata (annotations, parameter names)
+ * stays with the original. At the end of the visit, the original gets its wrapper code, with parameter names for
+ * debuggers and the line number of the first statement.
  */
 abstract class SplitMethod extends MethodVisitor {
     private final MethodVisitor method;
@@ -33,8 +32,8 @@ abstract class SplitMethod extends MethodVisitor {
     /**
      * Creates the visitor.
      *
-     * @param method takes what others see
-     * @param body takes the code
+     * @param method receives the metadata and the wrapper code
+     * @param body receives the original code
      */
     SplitMethod(MethodVisitor method, MethodVisitor body, boolean isStatic, Type[] parameters) {
         super(OpenedClassReader.ASM_API, body);
@@ -43,7 +42,9 @@ abstract class SplitMethod extends MethodVisitor {
         this.parameters = parameters;
     }
 
-    /** Writes the code that others see, without its frame of labels and sizes; returns what it was written with. */
+    /**
+     * Generates the wrapper code, without the enclosing labels and {@code visitMaxs}. Returns the emitter that it used.
+     */
     abstract Emitter writeReplacement(MethodVisitor code);
 
     @Override

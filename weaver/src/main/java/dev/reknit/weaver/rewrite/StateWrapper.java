@@ -7,14 +7,17 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the code of the tier about state around a call of the body: a gate is opened, which gives an object that is told how the call
- * ended. What gate, and what else it wants to know, is said by {@link CheckpointWrapper} and {@link JournalWrapper}.
+ * Generates the state tier around a call of the body. It opens a gate, and reports the call's outcome to the object
+ * that the gate returns. Subclasses such as {@link CheckpointWrapper} and {@link JournalWrapper} choose the gate and
+ * what is passed to it.
  */
 abstract class StateWrapper {
     final Emitter emit;
     final MethodVisitor code;
 
-    /** What the gate gives, by its internal name; and the local variable that it is in. */
+    /**
+     * The internal name of the type that the gate returns. {@code opened} is the local variable that holds the object.
+     */
     final String type;
 
     final int opened;
@@ -26,19 +29,23 @@ abstract class StateWrapper {
         this.opened = emit.local(1);
     }
 
-    /** Opens the gate; it and the object on which the method is called are on the stack. {@code logs}: whether there is a body that logs. */
+    /**
+     * Opens the gate, which is on the stack below the receiver. {@code logs} is true if a body that writes an undo log
+     * exists.
+     */
     abstract void open(boolean logs);
 
-    /** What is done between opening and the body; failures of it are failures of the call. */
+    /** Generates the code between opening the gate and calling the body. A failure there fails the call. */
     void begin() {}
 
-    /** Tells that the body returned, with what it was opened and the boxed result at hand. */
+    /** Generates the code that reports a normal return. {@code result} is the local variable that holds the result. */
     abstract void succeeded(int result);
 
     /**
-     * The code of one method.
+     * Generates the tier for one method.
      *
-     * @param scoped the body that logs what it changes, called in place of the other one; null if there is none
+     * @param scoped the body that writes an undo log, called instead of the plain body when there is a log; null if
+     *     there is none
      */
     final void write(String owner, Constant gate, String inner, @Nullable LoggingBody scoped) {
         int log = scoped == null ? -1 : emit.local(1);

@@ -14,8 +14,8 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * What is written down for the runtime of the policies of a method, so that it does not look for them once more: their names, and
- * those annotations that the method does not bear itself.
+ * Records a method's resolved policies as annotations, so that the runtime need not search for them again: their names,
+ * and copies of the annotations that the method inherits.
  */
 final class WrittenGuards {
     private static final String GUARDS = Type.getDescriptor(Guards.class);

@@ -12,9 +12,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules over the classes of an index. Most classes are done with after a look at names; the rest is for a {@link Matcher},
- * of which there are as many as threads needed one at the same time: a lock would be held while a class loader is asked for
- * files, by a thread that may hold the class loader.
+ * Rules bound to a class index. Most classes are ruled out by their names alone; the rest go to a {@link Matcher}.
+ * Matchers are pooled, one per concurrent thread, instead of locked. A lock would be held while reading from a class
+ * loader, and could deadlock with that loader's lock.
  */
 final class BoundRules implements Rules {
     private final List<PointcutRule> rules;
@@ -35,7 +35,7 @@ final class BoundRules implements Rules {
         return candidates(classFile, near) != null;
     }
 
-    /** By rule, whether it may select a method; null if none does. */
+    /** Returns, for each rule, whether it may select a method of the class; null if no rule may. */
     private boolean @Nullable [] candidates(byte[] classFile, ClassIndex.ClassFiles near) {
         ConstantPool pool = ConstantPool.of(classFile).orElse(null);
         String name = pool == null ? null : pool.name();
@@ -63,7 +63,7 @@ final class BoundRules implements Rules {
         try {
             Matcher matcher = free != null ? free : new Matcher(rules, index);
             Map<String, List<Added>> added = matcher.match(type, classFile, candidates);
-            idle.add(matcher); // not if it failed: what it knows may be incomplete
+            idle.add(matcher); // not after a failure: its state may be incomplete
             return method -> added.getOrDefault(method.name() + method.descriptor(), List.of());
         } catch (RuntimeException | Error failure) {
             Throwable cause = failure.getCause() == null ? failure : failure.getCause();

@@ -30,7 +30,7 @@ final class ClassFileWorld extends BcelWorld {
         setBehaveInJava5Way(true);
     }
 
-    /** From now on a class is what these bytes say, whatever the index has under its name. */
+    /** Makes this world resolve a class from the given bytes, overriding the index. */
     void give(String name, byte[] classFile) {
         given = name;
         givenFile = classFile;
@@ -50,7 +50,7 @@ final class ClassFileWorld extends BcelWorld {
         try {
             return delegate(type, name, classFile);
         } catch (RuntimeException | AssertionError damaged) {
-            return null; // as if it were not there
+            return null; // treated as missing
         }
     }
 

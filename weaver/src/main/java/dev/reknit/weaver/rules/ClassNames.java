@@ -5,7 +5,7 @@ import dev.reknit.weaver.model.ConstantPool;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The names of a class that may be selected, made out as far as tests ask for them. For one thread. */
+/** The names of a candidate class and its supertypes, computed lazily for the name tests. Not thread-safe. */
 final class ClassNames {
     private final ConstantPool pool;
     private final String name;
@@ -27,12 +27,12 @@ final class ClassNames {
         this.near = near;
     }
 
-    /** Whether the constant pool has a text that ends so. */
+    /** Whether a UTF-8 entry of the constant pool has the given suffix. */
     boolean hasTextEnding(byte[] ending) {
         return pool.hasTextEnding(ending);
     }
 
-    /** Whether a superclass may pass on the annotation whose descriptor ends so. */
+    /** Whether a superclass may pass on an annotation whose descriptor has the given suffix. */
     boolean mayInherit(byte[] ending) {
         return known.mayPassOn(pool.superName(), ending, near);
     }
@@ -42,7 +42,7 @@ final class ClassNames {
         return name.indexOf('$') >= 0;
     }
 
-    /** Whether the name of the class, or of one that it is nested in, fits. */
+    /** Whether the name of the class, or of an enclosing class, matches. */
     boolean isIn(TypeNamePattern pattern) {
         if (pattern.fits(own())) {
             return true;
@@ -55,7 +55,7 @@ final class ClassNames {
         return false;
     }
 
-    /** Whether it fits one of several. */
+    /** Whether {@link #isIn} holds for any of the patterns. */
     boolean isInAny(List<TypeNamePattern> patterns) {
         for (TypeNamePattern each : patterns) {
             if (isIn(each)) {
@@ -65,7 +65,7 @@ final class ClassNames {
         return false;
     }
 
-    /** Whether the name of the class, or of one of its supertypes, fits. */
+    /** Whether the name of the class, or of a supertype, matches. */
     boolean anySupertype(TypeNamePattern pattern) {
         if (pattern.fits(own())) {
             return true;

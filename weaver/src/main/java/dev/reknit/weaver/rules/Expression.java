@@ -17,11 +17,11 @@ import org.aspectj.weaver.patterns.WithinAnnotationPointcut;
 import org.aspectj.weaver.patterns.WithinPointcut;
 
 /**
- * A pointcut as it is written, of the kinds that say which methods, whatever the objects and callers are at run time. It is
- * parsed by AspectJ's own parser. Immutable.
+ * The source text of a pointcut. Only static designators are allowed, which select methods regardless of run-time
+ * objects and callers. It is parsed by AspectJ's own parser. Immutable.
  *
  * @param text as written
- * @param named the pointcuts that it may name
+ * @param named the named pointcuts that it may refer to
  */
 public record Expression(String text, Map<String, Expression> named) {
     private static final String ALLOWED =
@@ -37,7 +37,7 @@ public record Expression(String text, Map<String, Expression> named) {
         return expression;
     }
 
-    /** A new tree: those of AspectJ are changed when they are resolved, and belong to one world each. */
+    /** Returns a new syntax tree. AspectJ mutates a tree when it resolves it, and binds it to one world. */
     Pointcut parse() {
         PatternParser parser = new PatternParser(text);
         Pointcut parsed;
@@ -50,7 +50,7 @@ public record Expression(String text, Map<String, Expression> named) {
         return understood(parsed);
     }
 
-    /** The same with named pointcuts put in; refuses what says nothing about methods. */
+    /** Inlines named pointcuts, and rejects designators that do not statically select methods. */
     private Pointcut understood(Pointcut part) {
         if (part instanceof AndPointcut both) {
             return new AndPointcut(understood(both.getLeft()), understood(both.getRight()));

@@ -22,8 +22,8 @@ import org.aspectj.weaver.patterns.SimpleScope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * AspectJ's matcher with the pointcuts of some rules, in a world of its own. A match counts only where it is certain from the class files; what AspectJ
- * would test when the method is called is no match. For one thread.
+ * Matches rules using AspectJ's matcher, in a private world. Only matches that are certain from the class files count;
+ * one that AspectJ would have to test at run time does not. Not thread-safe.
  */
 final class Matcher {
     private static final int WITHOUT_BODY = Modifier.ABSTRACT | Modifier.NATIVE;
@@ -32,7 +32,7 @@ final class Matcher {
     private final ClassFileWorld world;
     private final SimpleScope scope;
 
-    /** By rule, its pointcut once it was needed: to resolve one means to look for every type that it names. */
+    /** The pointcut of each rule, resolved lazily because that looks up every type that it names. */
     private final @Nullable Pointcut[] pointcuts;
 
     Matcher(List<PointcutRule> rules, ClassIndex index) {
@@ -84,7 +84,10 @@ final class Matcher {
         }
     }
 
-    /** Types that are not on the class path are no news: a rule may be about classes that only some programs have. */
+    /**
+     * Discards AspectJ's messages. Missing types are expected: a rule may name classes that only some applications
+     * have.
+     */
     private static final class Silence implements IMessageHandler {
         @Override
         public boolean handleMessage(IMessage message) {

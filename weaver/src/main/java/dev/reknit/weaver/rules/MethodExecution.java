@@ -12,12 +12,15 @@ import org.aspectj.weaver.ast.Var;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The execution of a method, for AspectJ's matcher to hold pointcuts against. It is never woven by AspectJ, so there
- * is no code and there are no variables.
+ * A method execution join point for AspectJ's matcher to test pointcuts against. AspectJ never weaves it, so it has no
+ * code and no variables.
  */
-@SuppressWarnings("NullAway") // AspectJ's methods have no variables to give, and take null for it
+@SuppressWarnings("NullAway") // AspectJ accepts null for variables that do not exist
 final class MethodExecution extends Shadow {
-    /** A pointcut remembers the last number that it saw; AspectJ's own counter may give a number twice when threads meet. */
+    /**
+     * Generates shadow IDs. A pointcut caches its result by the last ID, and AspectJ's own counter can repeat an ID
+     * under concurrency.
+     */
     private static final AtomicInteger NUMBERS = new AtomicInteger();
 
     private final World world;

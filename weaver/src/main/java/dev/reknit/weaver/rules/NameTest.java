@@ -1,16 +1,17 @@
 package dev.reknit.weaver.rules;
 
 /**
- * What must be true of the names in a class file for a pointcut to select a method of the class: quick, and errs only on the side of yes.
+ * A necessary condition on the names in a class file for a pointcut to select one of its methods. It is fast, and has
+ * no false negatives.
  */
 @FunctionalInterface
 interface NameTest {
-    /** Nothing is known. */
+    /** The test that always passes. */
     NameTest MAYBE = names -> true;
 
     boolean passes(ClassNames names);
 
-    /** Whether all of some. */
+    /** Returns the conjunction of two tests. */
     static NameTest both(NameTest one, NameTest other) {
         if (one == MAYBE || other == MAYBE) {
             return one == MAYBE ? other : one;
@@ -18,7 +19,7 @@ interface NameTest {
         return names -> one.passes(names) && other.passes(names);
     }
 
-    /** Whether any of some. */
+    /** Returns the disjunction of two tests. */
     static NameTest either(NameTest one, NameTest other) {
         return one == MAYBE || other == MAYBE ? MAYBE : names -> one.passes(names) || other.passes(names);
     }

@@ -22,11 +22,11 @@ import org.aspectj.weaver.patterns.WithinAnnotationPointcut;
 import org.aspectj.weaver.patterns.WithinPointcut;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the tests of names that belong to pointcuts, from their trees as they were parsed. For one thread. */
+/** Derives name tests from the syntax trees of pointcuts. Not thread-safe. */
 final class NameTests {
     private final List<byte[]> inherited = new ArrayList<>();
 
-    /** How the descriptors of those annotations end that tests ask superclasses for. */
+    /** Returns the descriptor suffixes of the annotations that the tests look for in superclasses. */
     List<byte[]> inheritedAnnotations() {
         return inherited;
     }
@@ -49,10 +49,10 @@ final class NameTests {
                 return names -> names.hasTextEnding(ending) || names.mayInherit(ending);
             }
         }
-        return NameTest.MAYBE; // what is negated, and what is about arguments
+        return NameTest.MAYBE; // negations and args()
     }
 
-    /** A method may be declared first in any supertype; it has the name and the annotation itself. */
+    /** The declaring type may be any supertype, but the method's name and annotation must occur in the class itself. */
     private static NameTest of(SignaturePattern method) {
         NameTest declared = declared(method.getDeclaringType());
         NameTest annotated =
@@ -103,7 +103,7 @@ final class NameTests {
         return ending.length == 0 ? NameTest.MAYBE : names -> names.hasTextEnding(ending);
     }
 
-    /** How the descriptor of an annotation ends; empty if that is not one. */
+    /** Returns the descriptor suffix of the annotation that a pattern names; empty unless it names exactly one. */
     private static byte[] annotationEnding(AnnotationTypePattern pattern) {
         String name = "";
         if (pattern instanceof ExactAnnotationTypePattern exact && exact.getAnnotationType() != null) {

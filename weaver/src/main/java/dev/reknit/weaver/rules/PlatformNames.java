@@ -13,14 +13,14 @@ import org.aspectj.weaver.patterns.WildTypePattern;
 import org.aspectj.weaver.patterns.WithinPointcut;
 import org.jspecify.annotations.Nullable;
 
-/** What a pointcut says of the JDK's packages. */
+/** Finds a pointcut's references to JDK packages. */
 final class PlatformNames {
     private static final List<String> WRITTEN_OUT = List.of("java", "javax", "jdk");
     private static final List<String> ALL = List.of("java", "javax", "jdk", "sun", "com.sun", "org.w3c", "org.xml");
 
     private PlatformNames() {}
 
-    /** The patterns of {@code within} that begin with a name of the JDK's, written out; not those that are negated. */
+    /** Returns the non-negated {@code within} patterns that start with a literal JDK package name. */
     static List<TypeNamePattern> within(Pointcut pointcut) {
         List<TypeNamePattern> found = new ArrayList<>();
         for (Pointcut each : parts(pointcut, false)) {
@@ -34,7 +34,7 @@ final class PlatformNames {
         return found;
     }
 
-    /** Whether a method may be selected for what a type of the JDK declares. */
+    /** Whether the pointcut may select a method because a JDK supertype declares it. */
     static boolean inSupertypes(Pointcut pointcut) {
         for (Pointcut each : parts(pointcut, true)) {
             if (each instanceof KindedPointcut execution) {

@@ -20,13 +20,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads the right side of a rule: annotations without the {@code @}, written as in Java but for classes, which are
- * given by their binary names with or without {@code .class}, and constants of enums, by their simple names.
+ * Parses the right side of a rule: annotations in Java syntax, without the {@code @}. Classes are given by their binary
+ * names, with or without {@code .class}, and enum constants by their simple names.
  */
 final class PolicyText {
     private static final Pattern QUOTED = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*\"");
 
-    /** No value of a rule is a number behind another. */
+    /** Detects a comma used as a decimal or thousands separator. No valid rule has two numbers in a row. */
     private static final Pattern NUMBER_WITH_COMMA = Pattern.compile("(?<![\\w.])\\d+,\\d+(?![\\w.])");
 
     private static final Pattern NUMBER = Pattern.compile("[+-]?[\\d_]+[lL]?");
@@ -74,7 +74,7 @@ final class PolicyText {
         return new AnnotationModel(guard.descriptor(), values);
     }
 
-    /** A duration such as {@code 800ms}, until it is known in which unit the annotation wants it. */
+    /** A duration such as {@code 800ms}, kept as text until the annotation's unit is known. */
     private record Written(String display, Method attribute, String word) {
         Object inUnits(Map<String, Object> values) {
             String unitName = Objects.requireNonNull(attribute.getAnnotation(InUnit.class))

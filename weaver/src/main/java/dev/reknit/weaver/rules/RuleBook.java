@@ -8,10 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import org.aspectj.weaver.patterns.Pointcut;
 
-/**
- * The rules of some files, in the order in which they win over one another: those of an earlier file, and of earlier lines, first.
- * Immutable.
- */
+/** The rules of several files, in order of precedence: earlier files first, then earlier lines. Immutable. */
 public final class RuleBook {
     /** No rules. */
     public static final RuleBook EMPTY = new RuleBook(List.of());
@@ -39,7 +36,7 @@ public final class RuleBook {
         this.supertypesOfPlatform = true;
     }
 
-    /** The rules of some files; those with errors have none. */
+    /** Collects the rules of several files. A file with errors contributes none. */
     public static RuleBook of(Collection<RuleFile> files) {
         List<PointcutRule> rules =
                 files.stream().flatMap(each -> each.rules().stream()).toList();
@@ -62,7 +59,7 @@ public final class RuleBook {
     /**
      * A warning for each rule that selected no method.
      *
-     * @param matched the places of those that selected one
+     * @param matched the locations of the rules that selected a method
      */
     public List<Problem> unmatched(Collection<String> matched) {
         return rules.stream()
@@ -81,8 +78,8 @@ public final class RuleBook {
     }
 
     /**
-     * The rules for classes of the JDK: those that say that they are about such a class, each for these alone. They say it by
-     * {@code within} with a pattern that begins with the first name of the package.
+     * Returns the rules that apply to JDK classes. A rule must opt in with a {@code within} pattern that starts with a
+     * literal JDK package, and applies only to the classes that match this pattern.
      */
     public RuleBook ofPlatform() {
         List<PointcutRule> explicit = new ArrayList<>();

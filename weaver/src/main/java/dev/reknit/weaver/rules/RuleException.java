@@ -2,7 +2,7 @@ package dev.reknit.weaver.rules;
 
 import java.io.Serial;
 
-/** Something wrong with a rule; the message is for the one who wrote it, and lacks only the place. */
+/** An error in a rule. The message is addressed to the rule's author; the caller adds the location. */
 final class RuleException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

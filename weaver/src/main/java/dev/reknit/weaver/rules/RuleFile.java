@@ -22,19 +22,19 @@ import org.jspecify.annotations.Nullable;
  *     => Retry(maxRetries = 2, retryOn = java.io.IOException), Timeout(800)
  * }</pre>
  *
- * <p>All that can be told from the text alone is checked when it is read: the form, the pointcuts, the names,
- * types and ranges of attributes. Immutable.
+ * <p>Parsing checks everything that the text alone determines: the syntax, the pointcuts, and the names, types and
+ * ranges of attributes. Immutable.
  *
  * @param name the file, as messages show it
  * @param rules in their order; empty if there is an error
- * @param errors each with file and line, what is wrong and how to mend it
- * @param warnings the same of what may be meant otherwise than it was read
+ * @param errors the errors, each with file, line, cause and fix
+ * @param warnings the warnings about text that may have been misread, in the same form
  */
 public record RuleFile(String name, List<PointcutRule> rules, List<Problem> errors, List<Problem> warnings) {
     /** The name under which such files are looked for. */
     public static final String NAME = "reknit.rules";
 
-    /** What word processors make of the arrow, and what else is taken for it. */
+    /** Common substitutes for {@code =>}, such as the arrows that word processors insert. */
     private static final Pattern ARROW = Pattern.compile("[⇒→➔➡⟹]|->");
 
     private static final Pattern NAMED =
@@ -48,7 +48,7 @@ public record RuleFile(String name, List<PointcutRule> rules, List<Problem> erro
     }
 
     /**
-     * Reads a file's content, in UTF-8 or marked UTF-16. Nothing is thrown: what is wrong is in {@link #errors}.
+     * Parses a file in UTF-8, or in UTF-16 with a byte order mark. Errors are returned in {@link #errors}, not thrown.
      *
      * @param name the file, as messages are to show it
      */
@@ -74,7 +74,7 @@ public record RuleFile(String name, List<PointcutRule> rules, List<Problem> erro
     }
 
     /**
-     * Reads a text. Nothing is thrown: what is wrong is in {@link #errors}.
+     * Parses a string. Errors are returned in {@link #errors}, not thrown.
      *
      * @param name the file, as messages are to show it
      */

@@ -5,7 +5,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Type;
 
-/** Turns a word of a rule into the value of an attribute, in the form that annotations in class files have. */
+/** Converts a token of a rule to an attribute value, in the form used for annotations read from class files. */
 final class RuleValue {
     private RuleValue() {}
 
@@ -57,7 +57,7 @@ final class RuleValue {
         }
     }
 
-    /** A name without a package is one of {@code java.lang}. Nothing else is known of classes yet. */
+    /** Parses a class name. An unqualified name must exist in {@code java.lang}; other names cannot be checked yet. */
     private static Object className(String attribute, String word) {
         String name = word.endsWith(".class") ? word.substring(0, word.length() - ".class".length()) : word;
         if (!name.matches("[\\p{L}_$][\\p{L}\\p{N}_$.]*")) {

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What matters of the supertypes of classes, from their class files, each of which is read once. Safe for use by several
+ * Caches the names and inheritable annotations of supertypes, reading each class file once. Safe for use by several
  * threads.
  */
 final class Supertypes {
@@ -27,16 +27,17 @@ final class Supertypes {
      * A type that others extend.
      *
      * @param above its supertypes and itself, by internal name
-     * @param passedOn by annotation, whether it or a superclass may bear it
+     * @param passedOn for each annotation, whether this type or a superclass may have it
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Known(Map<String, TypeName> above, boolean[] passedOn) {}
 
     /**
-     * Creates a store.
+     * Creates an empty cache.
      *
-     * @param ofPlatformToo whether supertypes of platform classes matter; their own names are known without
-     * @param annotations how the descriptors of those end that may be inherited from classes
+     * @param ofPlatformToo whether to include the supertypes of platform classes; a platform class's own name is always
+     *     included
+     * @param annotations the descriptor suffixes of the annotations that may be inherited from superclasses
      */
     Supertypes(ClassIndex index, boolean ofPlatformToo, List<byte[]> annotations) {
         this.index = index;
@@ -71,7 +72,7 @@ final class Supertypes {
     /**
      * Whether a superclass may pass on an annotation.
      *
-     * @param ending one of those that this was created with, the same object
+     * @param ending one of the arrays passed to the constructor, compared by identity
      */
     boolean mayPassOn(@Nullable String superclass, byte[] ending, ClassFiles near) {
         int number = annotations.indexOf(ending);
@@ -94,7 +95,7 @@ final class Supertypes {
         boolean[] passedOn = new boolean[annotations.size()];
         above.put(name, TypeName.of(name));
         boolean platform = RawClassFile.isPlatform(name);
-        if ((platform && !ofPlatformToo) || depth > 500) { // a circle is an error, for others to report
+        if ((platform && !ofPlatformToo) || depth > 500) { // a cycle, which is reported elsewhere
             return new Known(above, passedOn);
         }
         Optional<ConstantPool> pool = pool(name, near);

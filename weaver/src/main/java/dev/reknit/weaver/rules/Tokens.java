@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The words of the right side of a rule, one after the other. For one thread. */
+/** The tokenizer for the right side of a rule. Not thread-safe. */
 final class Tokens {
     private static final Pattern TOKEN =
             Pattern.compile("\\s*(\"(?:[^\"\\\\]|\\\\.)*\"|[\\w.$+-]+|[@(){},=]|\\S)", Pattern.DOTALL);
@@ -23,7 +23,7 @@ final class Tokens {
         }
     }
 
-    /** Takes the next if it is a certain one. */
+    /** Consumes the next token if it equals {@code wanted}. */
     boolean takeIf(String wanted) {
         boolean found = isNext(wanted);
         if (found) {
@@ -32,22 +32,22 @@ final class Tokens {
         return found;
     }
 
-    /** Whether the next is a certain one. */
+    /** Whether the next token equals {@code wanted}. */
     boolean isNext(String wanted) {
         return next < tokens.size() && tokens.get(next).equals(wanted);
     }
 
-    /** Whether the next is of a form. */
+    /** Whether the next token matches a pattern. */
     boolean isNext(Pattern form) {
         return next < tokens.size() && form.matcher(tokens.get(next)).matches();
     }
 
-    /** Whether the one after the next is a certain one. */
+    /** Whether the token after the next equals {@code wanted}. */
     boolean isBefore(String wanted) {
         return next + 1 < tokens.size() && tokens.get(next + 1).equals(wanted);
     }
 
-    /** Takes the next, whatever it is but a sign. */
+    /** Consumes and returns the next token, which must not be punctuation. */
     String take(String what) {
         if (next == tokens.size() || isSign(tokens.get(next))) {
             throw expected(what);

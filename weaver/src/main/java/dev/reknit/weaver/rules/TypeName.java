@@ -3,10 +3,10 @@ package dev.reknit.weaver.rules;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The name of a type, taken to pieces: packages, the types that it is nested in, itself. */
+/** A type name split into segments: packages, enclosing types, and the simple name. */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record TypeName(char[][] segments) {
-    /** Takes an internal name to pieces. */
+    /** Splits an internal name. */
     static TypeName of(String name) {
         List<char[]> segments = new ArrayList<>(8);
         int begin = 0;

@@ -6,11 +6,11 @@ import org.aspectj.weaver.patterns.WildTypePattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pattern of a type's name, held against a name without looking at the type. Nested types count as packages do: {@code a.B.C}
- * for {@code a.B$C}. Errs on the side of yes. Immutable.
+ * A type name pattern, matched against names without reading the types. Nested types are separated like packages:
+ * {@code a.B.C} matches {@code a.B$C}. It has no false negatives. Immutable.
  */
 record TypeNamePattern(List<NamePattern> parts) {
-    /** The pattern of a type; null if the names of types do not tell. */
+    /** Converts AspectJ's pattern; null if it cannot rule out any type by name alone. */
     static @Nullable TypeNamePattern of(WildTypePattern pattern) {
         List<NamePattern> parts = List.of(pattern.getNamePatterns());
         boolean any = parts.isEmpty() || (parts.size() == 1 && parts.get(0).isAny());
@@ -18,7 +18,7 @@ record TypeNamePattern(List<NamePattern> parts) {
         return any || odd || pattern.getDimensions() > 0 ? null : new TypeNamePattern(parts);
     }
 
-    /** Whether a name fits; also if the package {@code java.lang}, or one that was imported, is left out. */
+    /** Whether a name matches. The pattern may omit {@code java.lang} or an imported package. */
     boolean fits(TypeName name) {
         char[][] segments = name.segments();
         return fits(0, segments, 0)
@@ -42,7 +42,7 @@ record TypeNamePattern(List<NamePattern> parts) {
         return segment < segments.length && next.matches(segments[segment]) && fits(part + 1, segments, segment + 1);
     }
 
-    /** Whether it can fit a name that begins so; errs on the side of yes. */
+    /** Whether the pattern may match a name with this prefix; true if in doubt. */
     boolean mayBegin(String beginning) {
         if (parts.size() == 1) {
             return true;
@@ -59,7 +59,7 @@ record TypeNamePattern(List<NamePattern> parts) {
         return true;
     }
 
-    /** Whether it begins with one name, written out. */
+    /** Whether the first segment of the pattern is literally this name. */
     boolean begins(String name) {
         return parts.get(0).toString().equals(name);
     }

@@ -15,8 +15,8 @@ import java.util.List;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Holds the values of a rule against what its annotation allows, before any method is known: on a method that allows
- * everything. What names members of the class (fallback methods, alternates) waits for the class.
+ * Validates a rule's attribute values before any method is known, by checking them on a dummy method that permits
+ * everything. Attributes that name members (fallback methods, alternates) are checked later, with the class.
  */
 final class ValueRanges {
     private static final MethodModel ANY_METHOD = new MethodModel(
@@ -63,7 +63,10 @@ final class ValueRanges {
         return guard != PolicyAnnotation.FALLBACK && guard != PolicyAnnotation.REDUNDANT;
     }
 
-    /** Texts name members or keys, and what is not written here may be written elsewhere. */
+    /**
+     * Whether a problem is certain without the method. Strings name members or keys, and an attribute that this rule
+     * omits may be set elsewhere.
+     */
     private static boolean isAboutValuesAlone(AnnotationValues values, Problem problem) {
         String attribute = problem.attribute().substring(problem.attribute().indexOf('.') + 1);
         for (Method each : values.type().getDeclaredMethods()) {

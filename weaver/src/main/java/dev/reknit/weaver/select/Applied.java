@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * An annotation that takes effect on a member.
  *
- * @param source where it stands
- * @param inheritedFrom where it comes from if not from the method or its class itself: the binary name of the superclass or interface,
- *     with the method that it stands on if any, and {@code @} with the name of the annotation that carries it; else null
- * @param rule the place of the rule that added it; null if it is not from a rule
- * @param fromRules by attribute, the places of the rules that gave values; not those that the annotation itself gives
+ * @param source where it is declared
+ * @param inheritedFrom the origin of an inherited or composed annotation: the binary name of the supertype, the method
+ *     that declares it if any, and {@code @} plus the name of the composed annotation if any; otherwise null
+ * @param rule the location of the rule that added it; null if it is not from a rule
+ * @param fromRules the location of the rule that set each attribute, for the values that come from rules
  */
 public record Applied(
         PolicyAnnotation guard,
@@ -21,7 +21,7 @@ public record Applied(
         @Nullable String inheritedFrom,
         @Nullable String rule,
         Map<String, String> fromRules) {
-    /** Where an annotation stands. */
+    /** Where an annotation is declared. */
     public enum Source {
         /** On the method. */
         METHOD,
@@ -38,23 +38,23 @@ public record Applied(
         fromRules = Map.copyOf(fromRules);
     }
 
-    /** One to which rules add nothing. */
+    /** Creates an instance to which no rule contributes. */
     static Applied plain(
             PolicyAnnotation guard, AnnotationValues values, Source source, @Nullable String inheritedFrom) {
         return new Applied(guard, values, source, inheritedFrom, null, Map.of());
     }
 
-    /** The same with other values. */
+    /** Returns a copy with different values. */
     Applied with(AnnotationValues others) {
         return new Applied(guard, others, source, inheritedFrom, rule, fromRules);
     }
 
-    /** Whether the method itself bears it once it is woven. */
+    /** Whether the annotation is on the method itself after weaving. */
     public boolean isOn(MethodModel method) {
         return isFromRules() || method.annotation(guard.descriptor()).isPresent();
     }
 
-    /** Whether a rule had a part in it: then it must be written to the method. */
+    /** Whether a rule contributed to it, in which case it must be written to the method. */
     public boolean isFromRules() {
         return rule != null || !fromRules.isEmpty();
     }

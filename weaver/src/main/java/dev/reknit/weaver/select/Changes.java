@@ -9,9 +9,10 @@ import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Tells methods that may change something from those that only read. One only reads if its code stores nothing in a field or an array, and calls
- * nothing but what never changes anything, and methods of the same class, which no other class can override, of which the same is
- * true. So a getter, a sum, and a {@code toString} of numbers only read; what asks a collection does not, since that leads to code which is not seen.
+ * Distinguishes methods that may mutate state from read-only ones. A method is read-only if it stores nothing in a
+ * field or array, and calls only known pure methods and non-overridable read-only methods of its own class. So a
+ * getter, a sum, or a {@code toString} of numbers is read-only. A method that queries a collection is not, because that
+ * runs code which is not analysed.
  */
 final class Changes {
     private static final int NOT_OVERRIDDEN = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL;
@@ -28,7 +29,7 @@ final class Changes {
         return new Changes(type).maybeMadeBy(method);
     }
 
-    /** What is under way, as in a recursion, is judged by the rest of it. */
+    /** A method that was already visited, as in a recursion, adds nothing: its first visit decides. */
     private boolean maybeMadeBy(MethodModel method) {
         if (underway.add(method.name() + method.descriptor())) {
             for (Effect each : method.effects()) {

@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a class is woven.
  *
- * @param methods the methods to guard; those with an error left out
- * @param fields the fields that act as one instance over several
+ * @param methods the methods to guard, excluding those with errors
+ * @param fields the {@code @Redundant} fields
  * @param problems what is wrong with its annotations
- * @param rules the places of the rules that selected a method
- * @param durable what says that its objects outlive the process; null if nothing does
- * @param refused the methods that throw when they are called, since what they change would not be saved though an annotation says so
- * @param replicas what says that its objects have replicas; null if nothing does
+ * @param rules the locations of the rules that selected a method
+ * @param durable the class's {@code @Checkpointed} annotation; null if it is not durable
+ * @param refused the methods that are rewritten to throw, because their changes would not be saved as their annotations
+ *     promise
+ * @param replicas the class's {@code @Redundant} annotation; null if its objects have no replicas
  * @param journal the journal mode; null if the class is not durable
  */
 public record ClassPlan(
@@ -33,7 +34,7 @@ public record ClassPlan(
         List<RefusedMethod> refused,
         @Nullable Applied replicas,
         @Nullable JournalChoice journal) {
-    /** The plan of a class whose objects end with the process. */
+    /** Creates the plan of a class that is not durable. */
     public ClassPlan(
             ClassModel type,
             List<MethodPlan> methods,
@@ -43,7 +44,7 @@ public record ClassPlan(
         this(type, methods, fields, problems, rules, null, List.of(), null, null);
     }
 
-    /** The plan of a class of which no method throws. */
+    /** Creates the plan of a class in which no method is rewritten to throw. */
     public ClassPlan(
             ClassModel type,
             List<MethodPlan> methods,
@@ -55,9 +56,9 @@ public record ClassPlan(
     }
 
     /**
-     * A method that throws.
+     * A method that is rewritten to throw.
      *
-     * @param why what it says then
+     * @param why the exception's message
      */
     public record RefusedMethod(MethodModel method, String why) {}
 
@@ -94,7 +95,7 @@ public record ClassPlan(
         return journal != null && journal.logsEffects();
     }
 
-    /** The same with more problems, which count only if calls are replayed. */
+    /** Returns a copy with additional problems that matter only if calls are replayed. */
     public ClassPlan withReplayProblems(List<Problem> more) {
         if (journal != null && journal.logsEffects()) {
             return new ClassPlan(
@@ -105,7 +106,7 @@ public record ClassPlan(
         return new ClassPlan(type, methods, fields, all, rules, durable, refused, replicas, journal);
     }
 
-    /** The same without replicas, for some errors. */
+    /** Returns a copy without replicas, and with the errors that explain why. */
     public ClassPlan withoutReplicas(List<Problem> errors) {
         List<Problem> all = new ArrayList<>(problems);
         all.addAll(errors);

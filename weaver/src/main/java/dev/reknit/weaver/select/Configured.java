@@ -31,8 +31,8 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is configured beside the classes that are woven, held against them: the annotations are checked once more as
- * they will be. It changes no class. Immutable.
+ * Validates the configuration that accompanies the woven classes, by checking their annotations again with the
+ * configured values. It does not affect the woven code. Immutable.
  */
 public final class Configured {
     /** Nothing is configured. */
@@ -60,12 +60,14 @@ public final class Configured {
         }
     }
 
-    /** What some settings say. */
+    /** Parses the given settings. */
     public static Configured of(List<Setting> settings) {
         return settings.isEmpty() ? NONE : new Configured(settings);
     }
 
-    /** What is wrong with it whatever the classes are; the origins stand where the classes' names do. */
+    /**
+     * Returns the problems that do not depend on the classes. Each has the setting's origin in place of a class name.
+     */
     public List<Problem> problems() {
         return List.copyOf(problems);
     }
@@ -85,7 +87,7 @@ public final class Configured {
         return found;
     }
 
-    /** Sources write a dot before the name of a nested class. */
+    /** Suggests the binary name if a nested class was written with a dot, as in source code; otherwise returns "". */
     private static String nested(String name, ClassIndex index) {
         String nested = name.replace('.', '/');
         for (int slash = nested.lastIndexOf('/'); slash > 0; slash = nested.lastIndexOf('/', slash - 1)) {
@@ -119,10 +121,12 @@ public final class Configured {
         return found;
     }
 
-    /** A value that is set from outside, and by what. */
+    /** A configured value and its origin. */
     public record Value(Object value, String origin) {}
 
-    /** What never acts as configured, and would as written. */
+    /**
+     * Warns of policies that the configuration makes unreachable, but that are reachable with the annotation's values.
+     */
     private List<Problem> unreached(ClassModel type, MethodPlan plan, ClassIndex index) {
         List<Applied> inForce = new ArrayList<>();
         Map<String, Setting> set = new LinkedHashMap<>();
@@ -144,14 +148,17 @@ public final class Configured {
         return found;
     }
 
-    /** By attribute, what is set for a policy of a method; what is wrong with it is a problem of the plan. */
+    /**
+     * Returns the configured values of a method's policy, by attribute. Invalid values are reported in the plan
+     * instead.
+     */
     public Map<String, Value> values(ClassModel type, MethodModel method, Applied applied, ClassIndex index) {
         if (settings.isEmpty() || applied.guard().tier() == PolicyAnnotation.Tier.STATE) {
             return Map.of();
         }
         Map<String, Setting> set = settings(type, method, applied);
         Map<String, Value> values = new LinkedHashMap<>();
-        // check() reports the settings that are refused.
+        // check() reports invalid settings.
         parse(set, applied.values(), index, (name, refused) -> {})
                 .forEach((name, value) -> values.put(name, value(value, set.get(name))));
         Map<String, Object> overrides = new LinkedHashMap<>();
@@ -306,7 +313,7 @@ public final class Configured {
                 problem.code());
     }
 
-    /** The policies that can be configured. */
+    /** Returns the policy with a simple name, or null if there is none. */
     static @Nullable PolicyAnnotation guard(String policy) {
         for (PolicyAnnotation each : PolicyAnnotation.values()) {
             if (each.annotation().getSimpleName().equals(policy)) {

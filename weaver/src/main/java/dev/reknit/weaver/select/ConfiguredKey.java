@@ -15,7 +15,7 @@ import net.bytebuddy.jar.asm.Type;
 record ConfiguredKey(Setting setting, Key key) {
     private static final String GUARD = "Ldev/reknit/runtime/Guard;";
 
-    /** Holds the key against the class; adds what is wrong. */
+    /** Validates the key against the class, and adds any problems. */
     void check(ClassPlan plan, List<Problem> found) {
         ClassModel type = plan.type();
         if (key.mayNamePool()
@@ -31,7 +31,7 @@ record ConfiguredKey(Setting setting, Key key) {
                 .filter(each -> key.parameters().isEmpty() || parameters(each).equals(key.parameters()))
                 .toList();
         if (named.isEmpty()) {
-            // It may be inherited, from a class that need not be at hand, or a guard.
+            // It may be inherited from a class that is not available, or be the name of a Guard.
             if ("java/lang/Object".equals(type.superName()) && !hasGuards(type)) {
                 found.add(problem(type, "there is no method " + key.method() + near(type)));
             }
@@ -54,12 +54,15 @@ record ConfiguredKey(Setting setting, Key key) {
         }
     }
 
-    /** Whether it has guards in its fields; their names are known when it runs. */
+    /** Whether the class has {@code Guard} fields, whose names are known only at run time. */
     private static boolean hasGuards(ClassModel type) {
         return type.fields().stream().anyMatch(each -> each.descriptor().equals(GUARD));
     }
 
-    /** Whether the policy is where the key says; a class may inherit it, and its methods' switch counts for it. */
+    /**
+     * Whether the policy may be declared where the key says. A class may inherit it, and a class-level {@code enabled}
+     * key also applies to method annotations.
+     */
     private boolean isBorne(ClassPlan plan, List<MethodModel> methods) {
         PolicyAnnotation guard = Configured.guard(key.policy());
         boolean ofClassAlone = key.method().isEmpty() && !key.attribute().equals(Key.ENABLED);
@@ -96,7 +99,7 @@ record ConfiguredKey(Setting setting, Key key) {
                 setting + ": " + reason);
     }
 
-    /** The parameters as keys write them. */
+    /** Formats the parameter list as it appears in configuration keys. */
     static String parameters(MethodModel method) {
         return Stream.of(method.parameters()).map(Type::getClassName).collect(Collectors.joining(",", "(", ")"));
     }

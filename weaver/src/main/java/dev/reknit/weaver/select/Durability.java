@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What {@link dev.reknit.Checkpointed} on a class says of each of its methods, and what is left of a plan without it. */
+/**
+ * Derives the per-method policy from a class-level {@link dev.reknit.Checkpointed}, and reduces the plan of a class
+ * that cannot be made durable.
+ */
 public final class Durability {
     /** The attributes that are about a call. */
     private static final Set<String> OF_CALLS = Set.of("restoreOn", "skipOn", "arguments");
@@ -28,9 +31,10 @@ public final class Durability {
     }
 
     /**
-     * A plan for a class whose objects do not outlive the process after all: what may change them throws, so that nobody takes for safe what is not.
+     * Returns the plan for a class that cannot be made durable. Its methods with a state policy are rewritten to throw,
+     * so that no caller mistakes their changes for durable.
      *
-     * @param why the error that says so
+     * @param why the error that explains why
      */
     public static ClassPlan refused(ClassPlan plan, Problem why) {
         List<Problem> problems = new ArrayList<>(plan.problems());
@@ -51,9 +55,9 @@ public final class Durability {
     }
 
     /**
-     * A method that throws.
+     * Returns the entry for a method that is rewritten to throw.
      *
-     * @param why a clause that ends with the cure
+     * @param why the reason, ending with the fix
      */
     public static ClassPlan.RefusedMethod refused(ClassModel type, MethodModel method, String why) {
         return new ClassPlan.RefusedMethod(

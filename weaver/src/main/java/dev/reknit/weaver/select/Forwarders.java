@@ -7,17 +7,17 @@ import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.MethodModel.Call;
 
 /**
- * Methods that the compilers of Kotlin, Scala and Groovy add beside one that somebody wrote, with copies of its
- * annotations, and that only pass calls on to it: overloads for default arguments ({@code @JvmOverloads}), static
- * methods for those of companions and objects ({@code @JvmStatic}), bodies of interfaces for older classes ({@code
- * DefaultImpls}), and what a class delegates ({@code by}). They are not marked as synthetic; their code tells.
+ * Recognizes the forwarding methods that the Kotlin, Scala and Groovy compilers generate for a source method, with
+ * copies of its annotations: overloads for default arguments ({@code @JvmOverloads}), static methods for those of
+ * companions and objects ({@code @JvmStatic}), bodies of interfaces for older classes ({@code DefaultImpls}), and what
+ * a class delegates ({@code by}). They are not marked as synthetic, so they are recognized by their code.
  */
 final class Forwarders {
     private static final String MADE_BY_GROOVY = "Lgroovy/transform/Generated;";
 
     private Forwarders() {}
 
-    /** Whether a method is one of them, so that its calls are guarded where they arrive. */
+    /** Whether a method is a forwarder, in which case only its target is guarded. */
     static boolean contain(ClassModel type, MethodModel method) {
         for (Call each : method.passedOn()) {
             if (isOverload(type, method, each)
@@ -37,7 +37,9 @@ final class Forwarders {
         return call.owner().equals(type.name()) && (kotlins || groovys);
     }
 
-    /** Kotlin's companion has a field of its name, Scala's module one of its own. */
+    /**
+     * Whether a static method forwards to a Kotlin companion (in a field named after it) or a Scala {@code MODULE$}.
+     */
     private static boolean isStaticTwin(ClassModel type, MethodModel method, Call call) {
         return method.isStatic()
                 && call.field() != null
@@ -52,7 +54,10 @@ final class Forwarders {
                 && call.name().equals("access$" + method.name() + "$jd");
     }
 
-    /** What the object that takes the calls is guarded by is its own affair; a rule may still mean this class. */
+    /**
+     * Whether an annotated method forwards to a Kotlin delegate, which has its own guards. An unannotated one does not
+     * count, because a rule may select it.
+     */
     private static boolean isDelegated(MethodModel method, Call call) {
         return call.field() != null
                 && call.field().startsWith("$$delegate_")

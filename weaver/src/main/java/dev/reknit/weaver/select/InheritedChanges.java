@@ -13,8 +13,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what a durable class inherits from classes that are not: methods that may change something, calls of which nobody notices. An annotation is
- * for the methods that its class declares, and those that inherit it.
+ * Finds the mutating methods that a durable class inherits from non-durable superclasses; their calls would go
+ * undetected. A class annotation covers only the methods declared in that class and its subclasses.
  */
 final class InheritedChanges {
     private static final int NOT_COVERED = Opcodes.ACC_PRIVATE
@@ -25,7 +25,7 @@ final class InheritedChanges {
 
     private InheritedChanges() {}
 
-    /** The methods, each with its class; none where a class cannot be read. */
+    /** Returns those methods, qualified by class. The search stops at a superclass that cannot be read. */
     static List<String> of(ClassModel type, String annotation, ClassIndex index) {
         List<String> found = new ArrayList<>();
         Set<String> overridden = new HashSet<>();

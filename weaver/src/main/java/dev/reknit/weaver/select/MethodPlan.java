@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  * How a method is woven.
  *
  * @param applied the annotations that take effect, outermost policy first
- * @param deferred whether its results do their work later, and are guarded then
- * @param readsOnce whether it has an argument that can be read once only, which has to be prepared for another attempt
+ * @param deferred whether its result is lazy, such as a publisher, and is guarded when it runs
+ * @param readsOnce whether an argument can be read only once, and must be prepared for a retry
  */
 public record MethodPlan(MethodModel method, List<Applied> applied, boolean deferred, boolean readsOnce) {
-    /** One that nothing has to be prepared for. */
+    /** Creates the plan of a method without a deferred result or read-once arguments. */
     public MethodPlan(MethodModel method, List<Applied> applied) {
         this(method, applied, false, false);
     }
 
-    /** Whether it has a policy about attempts, or restricts the attempts of enclosing calls. */
+    /** Whether it has a policy in the attempts tier, or restricts the retries of enclosing calls. */
     public boolean hasAttempts() {
         return has(PolicyAnnotation.Tier.ATTEMPTS) || forbidsRepeats();
     }
@@ -34,7 +34,7 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
                 !Boolean.TRUE.equals(declared.values().written().values().getOrDefault("value", true));
     }
 
-    /** Whether it has a policy about state. */
+    /** Whether it has a policy in the state tier. */
     public boolean hasState() {
         return has(PolicyAnnotation.Tier.STATE);
     }
@@ -44,7 +44,7 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
         return values(PolicyAnnotation.JOURNALED) != null;
     }
 
-    /** Whether all that a call changes is kept or taken back. */
+    /** Whether it is {@code @Atomic}: all changes of a call are committed or rolled back together. */
     public boolean isAtomic() {
         return values(PolicyAnnotation.ATOMIC) != null;
     }
@@ -58,12 +58,15 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
         return false;
     }
 
-    /** Whether a call that succeeds at once concerns no policy about attempts. */
+    /** Whether a call that succeeds on the first attempt involves no policy of the attempts tier. */
     public boolean isQuiet() {
         return slots() == 0;
     }
 
-    /** How many policies a call is to pass on its way in. Where a configuration adds one, it takes the detour. */
+    /**
+     * Returns the number of admissions that the woven code enters inline. If configuration adds another, calls take the
+     * slow path.
+     */
     public int slots() {
         int slots = classifiesResults() ? 1 : 0;
         for (Applied each : applied) {
@@ -82,7 +85,7 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
                 : Boolean.FALSE.equals(declared.values().written().values().get("value"));
     }
 
-    /** Whether a policy has something to do about calls that succeed at once. */
+    /** Whether a policy needs an admission: it has work to do even if the first attempt succeeds. */
     private static boolean admits(Applied applied) {
         AnnotationValues values = applied.values();
         return switch (applied.guard()) {
@@ -129,14 +132,14 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
         return values != null && !values.text(attribute).isEmpty();
     }
 
-    /** Whether attempts are made on another thread, by a method of their own. */
+    /** Whether attempts run on another thread, which requires a separate method for the body. */
     public boolean leavesThread() {
         AnnotationValues timeout = values(PolicyAnnotation.TIMEOUT);
         return values(PolicyAnnotation.HEDGE) != null
                 || (timeout != null && !timeout.constant("mode").equals("INTERRUPT"));
     }
 
-    /** Whether an attempt may be left out, or is made under a lock, by a method of its own. */
+    /** Whether the call may be skipped or run under a lock, which requires a separate method for the body. */
     public boolean isExclusive() {
         return values(PolicyAnnotation.LOCKED) != null
                 || values(PolicyAnnotation.LEADER_ONLY) != null

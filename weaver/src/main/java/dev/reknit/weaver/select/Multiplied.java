@@ -22,19 +22,19 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Retries of retries: guarded methods of a class that call one another, of which each makes its own attempts of all that the other does.
- * What one annotation of a class says of both is no such case, since the runtime counts it once.
+ * Detects nested retries: retried methods of a class that call each other, so that their attempts multiply. Methods
+ * covered by the same class-level annotation are exempt, because the runtime applies it only once.
  */
 final class Multiplied {
-    /** More than anybody waits for; so that a product stays a number. */
+    /** Stands for unlimited attempts, and caps products so that they do not overflow. */
     private static final long ENDLESS = 1_000_000_000;
 
     private final ClassModel type;
 
-    /** Those that are tried again, by name and descriptor. */
+    /** The retried methods, by name and descriptor. */
     private final Map<String, MethodPlan> retried = new LinkedHashMap<>();
 
-    /** What is known of {@link #within}; 1 while it is being found out, for a method that calls itself. */
+    /** The memoized results of {@link #within}. An entry is 1 while it is being computed, which ends recursion. */
     private final Map<String, Long> within = new HashMap<>();
 
     private Multiplied(ClassModel type, List<MethodPlan> methods) {
@@ -47,7 +47,7 @@ final class Multiplied {
         }
     }
 
-    /** Warns of each method whose retries others multiply. */
+    /** Returns a warning for each method whose retries are multiplied by those of a method that it calls. */
     static List<Problem> warnings(ClassModel type, List<MethodPlan> methods, ClassIndex index) {
         Multiplied multiplied = new Multiplied(type, methods);
         Problems problems = new Problems();
@@ -94,7 +94,7 @@ final class Multiplied {
         return found;
     }
 
-    /** How many attempts of methods that it calls come of one attempt of a method, at most. */
+    /** Returns the maximum number of nested attempts that one attempt of a method can cause. */
     private long within(MethodPlan method) {
         String key = key(method.method());
         Long known = within.putIfAbsent(key, 1L);
@@ -110,7 +110,7 @@ final class Multiplied {
         return most;
     }
 
-    /** The first by which attempts are multiplied, as the warning names it. */
+    /** Returns the first callee that multiplies the attempts, formatted for the warning. */
     private String called(MethodPlan by) {
         for (MethodPlan each : next(by)) {
             if (each == by) {
@@ -123,7 +123,7 @@ final class Multiplied {
         return "";
     }
 
-    /** The next methods that are tried again, on all ways that calls within the class take. */
+    /** Returns the nearest retried method on each call path within the class. */
     private List<MethodPlan> next(MethodPlan from) {
         List<MethodPlan> found = new ArrayList<>();
         Set<String> seen = new HashSet<>();

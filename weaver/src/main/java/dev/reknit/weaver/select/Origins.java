@@ -10,7 +10,7 @@ import java.util.List;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
-/** The annotations that hold for the methods of a class and for its lambdas, with where they come from. For one thread. */
+/** Finds the annotations that apply to the methods and lambdas of a class, and their origins. Not thread-safe. */
 final class Origins {
     private final ClassModel type;
     private final ClassIndex index;
@@ -22,7 +22,7 @@ final class Origins {
         this.declarations = new Declarations(type, index);
     }
 
-    /** Whether an annotation stands on a method itself, or is carried by one that does. */
+    /** Whether an annotation is on the method itself, directly or through a composed annotation. */
     boolean isOn(MethodModel method, PolicyAnnotation guard) {
         return declarations
                 .find(method, guard.descriptor())
@@ -30,7 +30,10 @@ final class Origins {
                 .isPresent();
     }
 
-    /** The annotation that holds for a method; null if there is none, or it is for those that implement the method. */
+    /**
+     * Returns the annotation that applies to a method; null if there is none, or if it applies only to the method's
+     * implementations.
+     */
     @Nullable
     Applied find(PolicyAnnotation guard, MethodModel method) {
         boolean forOthers = guard.tier() == PolicyAnnotation.Tier.ATTEMPTS && method.has(Opcodes.ACC_ABSTRACT);
@@ -54,7 +57,7 @@ final class Origins {
         return ofClass == null ? found : applied(guard, ofClass, false);
     }
 
-    /** An annotation that does not hold for a method, though one that it overrides has it; null if there is none. */
+    /** Returns the annotation of a method that this one overrides, or null. It does not apply to the override. */
     @Nullable
     Applied findOnOverridden(PolicyAnnotation guard, MethodModel method) {
         return declarations
@@ -63,7 +66,7 @@ final class Origins {
                 .orElse(null);
     }
 
-    /** What the interface says that a lambda implements. */
+    /** Returns the policies that a lambda gets from its functional interface. */
     List<Applied> find(ClassModel.Lambda lambda) {
         List<Applied> applied = new ArrayList<>();
         ClassModel face = index.annotated(lambda.type()).orElse(null);
@@ -84,7 +87,9 @@ final class Origins {
                 origin(found, ofMethod));
     }
 
-    /** Where an annotation stands if not on the method or its class itself: there, and by what it is carried. */
+    /**
+     * Describes the supertype or composed annotation that an annotation comes from; null if it is declared directly.
+     */
     private @Nullable String origin(Declarations.Found found, boolean ofMethod) {
         StringBuilder origin = new StringBuilder();
         if (!ofMethod && found.owner() != type) {
@@ -100,8 +105,8 @@ final class Origins {
     }
 
     /**
-     * Whether an annotation is not written on the method, its class or a superclass: who wrote the class may not know of it, and can
-     * do nothing about its errors.
+     * Whether an annotation comes from an interface, an abstract method or a composed annotation. The class's author
+     * may not know of it, and may be unable to fix its errors.
      */
     boolean isElsewhere(Applied applied) {
         String from = applied.inheritedFrom();

@@ -5,9 +5,12 @@ import java.util.HashSet;
 import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** The methods of a durable class that open no scope, since they {@linkplain Changes only read}, and yet have to ask the others if its store turns out to be a cluster. */
+/**
+ * Finds the methods of a durable class that open no scope because they are {@linkplain Changes read-only}, but must
+ * still consult the other members if the store is a cluster.
+ */
 public final class PlainReads {
-    /** These are of the object on this machine. */
+    /** These always use the local object. */
     private static final Set<String> LOCAL =
             Set.of("toString()Ljava/lang/String;", "hashCode()I", "equals(Ljava/lang/Object;)Z", "finalize()V");
 

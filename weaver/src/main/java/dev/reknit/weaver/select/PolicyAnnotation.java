@@ -43,11 +43,11 @@ public enum PolicyAnnotation {
     LOCKED(Locked.class, Tier.ATTEMPTS, false, false),
     /** {@link Hedge}. */
     HEDGE(Hedge.class, Tier.ATTEMPTS, true, false),
-    /** {@link Redundant}; on a field or a class it is no tier of a method. */
+    /** {@link Redundant}; on a field or a class, it adds no tier to any method. */
     REDUNDANT(Redundant.class, Tier.ATTEMPTS, true, true),
     /** {@link BackedUp}. */
     BACKED_UP(BackedUp.class, Tier.ATTEMPTS, false, false),
-    /** {@link Checkpointed}; on a class it says more than that of its methods. */
+    /** {@link Checkpointed}; on a class, it also makes the objects durable. */
     CHECKPOINTED(Checkpointed.class, Tier.STATE, true, false),
     /** {@link Journaled}. */
     JOURNALED(Journaled.class, Tier.STATE, false, false),
@@ -58,13 +58,16 @@ public enum PolicyAnnotation {
     /** {@link Idempotent}. */
     IDEMPOTENT(Idempotent.class, Tier.QUALIFIER, true, true);
 
-    /** What a policy is about; each tier that a method has is a method of its own in the woven class. */
+    /** The layer in which a policy acts. Each tier of a guarded method is a separate method in the woven class. */
     public enum Tier {
         /** Whether and when an attempt is made. */
         ATTEMPTS,
-        /** What becomes of the object's state in an attempt. */
+        /** How the object's state is saved or rolled back in an attempt. */
         STATE,
-        /** Settings that the policies about attempts share. They need no method, and are dropped without those. */
+        /**
+         * Settings shared by the policies of the attempts tier. They add no method, and are dropped if that tier is
+         * empty.
+         */
         QUALIFIER
     }
 
@@ -74,7 +77,7 @@ public enum PolicyAnnotation {
     private final boolean onClass;
     private final boolean onField;
 
-    /** The targets stand here because to ask the annotation itself makes a proxy: 28 ms for the first. */
+    /** The targets are listed here because reading {@code @Target} creates a proxy, and the first takes 28 ms. */
     PolicyAnnotation(Class<? extends Annotation> annotation, Tier tier, boolean onClass, boolean onField) {
         this.annotation = annotation;
         this.tier = tier;
@@ -98,12 +101,12 @@ public enum PolicyAnnotation {
         return tier;
     }
 
-    /** Whether it may stand on a class. */
+    /** Whether it is allowed on a class. */
     public boolean onClass() {
         return onClass;
     }
 
-    /** Whether it may stand on a field. */
+    /** Whether it is allowed on a field. */
     public boolean onField() {
         return onField;
     }

@@ -17,7 +17,7 @@ final class Refusals {
     private static final String COLLECTOR = "kotlinx/coroutines/flow/FlowCollector";
     private static final String COROUTINES = "kotlin/coroutines/jvm/internal/";
 
-    /** Of the JDK; in the class files of others it says nothing. */
+    /** The JDK's internal annotation, which has no effect in other classes. */
     private static final String CALLER_SENSITIVE = "Ljdk/internal/reflect/CallerSensitive;";
 
     private Refusals() {}
@@ -76,14 +76,14 @@ final class Refusals {
                 || (method.name().equals("emit") && type.interfaces().contains(COLLECTOR));
     }
 
-    /** The code of a coroutine, which is called again for each of its pieces. */
+    /** Whether a method belongs to a coroutine's state machine, which is called again after each suspension. */
     private static boolean isPieceOfSuspend(ClassModel type, MethodModel method) {
         return (method.name().equals("invokeSuspend") || method.descriptor().contains("/Continuation;)"))
                 && type.superName() != null
                 && type.superName().startsWith(COROUTINES);
     }
 
-    /** A member that is named as generated ones are; null if there is none. */
+    /** Returns the name of a member that has the prefix reserved for generated members, or null. */
     private static @Nullable String ownName(ClassModel type) {
         for (MethodModel each : type.methods()) {
             if (each.name().startsWith(Marks.PREFIX)) {
@@ -98,7 +98,10 @@ final class Refusals {
         return null;
     }
 
-    /** The platform has no other stages that a method could name; so its class files need not be read. */
+    /**
+     * Whether a type is in {@code java.*}. The JDK has no other public stage types, so its class files need not be
+     * read.
+     */
     private static boolean isPlatform(Type type) {
         return type.getInternalName().startsWith("java/");
     }

@@ -15,9 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a woven class tells of the rules that had a part in it: its annotations do not say which of them, or of their
- * values, were added. Each mark is {@code place member policy} or {@code place member policy.attribute}, and just
- * the place for a rule that selected a method and gave nothing.
+ * Records in a woven class which annotations and values came from rules, since the annotations do not show that. Each
+ * mark is {@code place member policy} or {@code place member policy.attribute}, and just the place for a rule that
+ * selected a method and gave nothing.
  */
 public final class RuleMarks {
     private static final String SEPARATOR = " ";
@@ -46,7 +46,7 @@ public final class RuleMarks {
         return marks;
     }
 
-    /** The annotation of a woven class that is to bear the marks of a plan. */
+    /** Returns the {@code @Woven} annotation with the marks of a plan. */
     public static AnnotationModel annotation(ClassPlan plan) {
         List<Object> marks = new ArrayList<>(plan.rules());
         for (MethodPlan method : plan.methods()) {
@@ -70,7 +70,7 @@ public final class RuleMarks {
         return places;
     }
 
-    /** What the weaver wrote to a method, with what of it came from rules. */
+    /** Restores the rule origins of an annotation that was read from a woven method. */
     Applied read(MethodModel method, Applied own) {
         String member = member(method, own.values().name());
         Map<String, String> fromRules = new HashMap<>();

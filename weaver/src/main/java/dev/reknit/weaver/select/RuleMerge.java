@@ -17,11 +17,11 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What comes of the annotation that a method has, by itself or its class, and of rules about it: each attribute
- * from the first that writes it. An attribute and its unit belong together.
+ * Merges a method's own or class-level annotation with the rules that select it. Each attribute comes from the first
+ * source that sets it. A duration and its unit are taken together.
  *
- * <p>The first rule wins, with a warning. An error would keep a general rule and its exception out of one file,
- * and silence would hide a slip.
+ * <p>If rules conflict, the first wins, with a warning. An error would prevent a general rule and its exception from
+ * sharing a file, and silence would hide a mistake.
  */
 final class RuleMerge {
     private static final String ANNOTATION = "the annotation";
@@ -43,11 +43,11 @@ final class RuleMerge {
     }
 
     /**
-     * Merges.
+     * Merges the annotation and the rules.
      *
-     * @param own what the method has without rules; null if nothing
-     * @param added by rules, in their order; those of other annotations are passed over
-     * @return null if there is nothing at all
+     * @param own the method's annotation without rules; null if it has none
+     * @param added the annotations from rules, in rule order; those of other types are ignored
+     * @return the merged annotation, or null if there is neither an annotation nor a rule
      */
     @Nullable
     Applied merge(@Nullable Applied own, List<Added> added) {
@@ -96,7 +96,7 @@ final class RuleMerge {
         return changed || rule.annotation().values().isEmpty();
     }
 
-    /** Two rules that say different things are most likely a mistake; that an annotation wins over a rule is meant. */
+    /** Warns if two rules disagree, which is probably a mistake. An annotation that overrides a rule is intentional. */
     private void compare(String attribute, Object value, Added rule) {
         String winner = origins.get(attribute);
         if (winner != null && !value.equals(values.get(attribute))) {
@@ -111,7 +111,7 @@ final class RuleMerge {
         }
     }
 
-    /** Whether an earlier one wrote an attribute of the same unit, and has another unit. */
+    /** Whether an earlier source has already fixed this attribute's unit to a different value. */
     private boolean isUnitTaken(String attribute, AnnotationValues said, Map<String, Object> before) {
         String unit = unitOf(attribute);
         if (unit == null) {
@@ -126,7 +126,7 @@ final class RuleMerge {
         return taken && !earlier.value(unit).equals(said.value(unit));
     }
 
-    /** The attribute that holds the unit of another, or itself if it is one; null for what has none. */
+    /** Returns the unit attribute that belongs to an attribute, the attribute itself if it is a unit, or else null. */
     private @Nullable String unitOf(String attribute) {
         for (Method each : guard.annotation().getDeclaredMethods()) {
             InUnit unit = each.getAnnotation(InUnit.class);
@@ -148,7 +148,7 @@ final class RuleMerge {
         return ANNOTATION;
     }
 
-    /** Compilers see to it that classes in annotations exist; in rules nobody does. */
+    /** Checks that the classes in a value exist. The compiler does that for annotations, but not for rules. */
     private boolean existsFor(Object value, String attribute, AnnotationValues said, Added rule) {
         List<?> all = value instanceof List<?> several ? several : List.of(value);
         for (Object each : all) {

@@ -8,8 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds annotations to methods that do not have them, for code that cannot be annotated. An attribute that an
- * annotation of the method or its class writes wins over what a rule says of it, and a rule over those after it. Safe for use by several threads.
+ * Adds annotations to methods that do not have them, for code that cannot be annotated. An attribute set by an
+ * annotation on the method or its class takes precedence over a rule, and an earlier rule over a later one. Safe for
+ * use by several threads.
  */
 @FunctionalInterface
 public interface Rules {
@@ -26,11 +27,11 @@ public interface Rules {
         }
     };
 
-    /** What is said of the methods of a class; asked once for a class. */
+    /** Matches the rules against the methods of a class. */
     ForClass of(ClassModel type, byte[] classFile);
 
     /**
-     * Whether a rule may be about a method of a class; quick, and asked first.
+     * Whether a rule may select a method of a class. A fast test, to be called before {@link #of}.
      *
      * @param near where class files of supertypes are looked for first
      */
@@ -38,7 +39,7 @@ public interface Rules {
         return true;
     }
 
-    /** What rules say of the methods of one class. For one thread. */
+    /** The matches of the rules in one class. Not thread-safe. */
     @FunctionalInterface
     interface ForClass {
         /** Nothing. */
@@ -47,7 +48,7 @@ public interface Rules {
         /** What is added to a method, in the order of the rules; empty for nothing. */
         List<Added> of(MethodModel method);
 
-        /** Why the rules cannot be held against the class; null if they can. */
+        /** Returns why the rules could not be matched against the class, or null if they could. */
         default @Nullable String failure() {
             return null;
         }

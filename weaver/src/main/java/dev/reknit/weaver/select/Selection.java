@@ -34,9 +34,9 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which members of a class are woven. A member whose annotations have an error is left out;
- * what is wrong is in the plan. An annotation of a class is for its subclasses, too; a class that a {@linkplain
- * ContainerMade container made} is passed over.
+ * Decides which members of a class are woven. A member with an invalid annotation is left out, and the plan lists the
+ * error. A class annotation also applies to subclasses. Classes that a
+ * {@linkplain GeneratedClasses container generated} are skipped.
  */
 public final class Selection {
     private static final int GENERATED = Opcodes.ACC_SYNTHETIC;
@@ -59,7 +59,7 @@ public final class Selection {
     private @Nullable Applied replicas;
     private @Nullable JournalChoice journal;
 
-    /** What the class says of the state in each of its calls; null if nothing. */
+    /** The per-method policy that the class's {@code @Checkpointed} implies; null if there is none. */
     private @Nullable Applied checkpointed;
 
     private Selection(ClassModel type, ClassIndex index, Rules.ForClass rules) {
@@ -76,7 +76,7 @@ public final class Selection {
         }
     }
 
-    /** Makes the plan of a class; what is configured for it is checked, too. */
+    /** Plans the weaving of a class, and validates its configuration. */
     public static ClassPlan select(ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured) {
         Selection selection = new Selection(type, index, rules);
         if (GeneratedClasses.isContainerMade(type.name(), (type.access() & GENERATED) != 0)) {
@@ -96,7 +96,7 @@ public final class Selection {
         return new ClassPlan(type, methods, fields, List.copyOf(problems), places, durable, refused, replicas, journal);
     }
 
-    /** What a container made may bear copies of annotations; what only looks so deserves to be told. */
+    /** Skips a generated class, which may have copies of annotations. Warns, in case the class only looks generated. */
     private void passOver() {
         if (type.name().contains("$Proxy$_$$_Weld")) {
             return; // Weld copies the annotations into each of its subclasses.
@@ -137,7 +137,9 @@ public final class Selection {
         }
     }
 
-    /** What a class is checkpointed for is more than that its methods are. */
+    /**
+     * Handles {@code @Checkpointed} on the class, which makes its objects durable besides checkpointing its methods.
+     */
     private void lookAtDurability() {
         ClassIndex.OnClass onClass = index.annotation(type, PolicyAnnotation.CHECKPOINTED.descriptor())
                 .orElse(null);
@@ -270,7 +272,8 @@ public final class Selection {
     }
 
     /**
-     * A method with an error is left as it is; what only came from elsewhere is left out, so that the rest acts.
+     * Adds a method to the plan, unless it has an error. An invalid annotation from an interface, abstract method or
+     * composed annotation is dropped instead, so that the other policies still apply.
      *
      * @param before how many problems there were before those of the method
      */
@@ -295,7 +298,10 @@ public final class Selection {
         }
     }
 
-    /** Callers rely on the annotation of the method that they name. An override that says {@code @Checkpointed} means it. */
+    /**
+     * Warns if an override lacks the {@code @Journaled} or {@code @Atomic} on which callers of the overridden method
+     * rely. An explicit {@code @Checkpointed} on the override counts as intentional.
+     */
     private void warnOfOverride(MethodModel method, List<Applied> applied) {
         if (!hasBody(method)
                 || promisesMore(new MethodPlan(method, applied))
@@ -317,12 +323,14 @@ public final class Selection {
         }
     }
 
-    /** Whether nobody may take for done what the method does without its annotation. */
+    /** Whether the method promises durability or atomicity, and so must not run unwoven. */
     private static boolean promisesMore(MethodPlan method) {
         return method.isJournaled() || method.isAtomic();
     }
 
-    /** The code of a woven method is called by the method itself, which the JDK takes for its caller. */
+    /**
+     * Warns of caller-sensitive code: a woven body is called by its own wrapper, which the JDK reports as the caller.
+     */
     private void warnOfCallerQuestions(MethodModel method, Applied first) {
         Problems found = new Problems();
         for (String each : method.callerQuestions()) {
@@ -351,7 +359,7 @@ public final class Selection {
                 method, acting, DeferredWork.isGuarded(method, index), ReadOnceTypes.isAmongParameters(method, index));
     }
 
-    /** What is wrong with a method, or else with its class. */
+    /** Returns the error messages of a method, or those of its class if it has none. */
     private String errors(int from) {
         List<String> own = texts(problems.subList(from, problems.size()));
         return String.join("; ", own.isEmpty() ? texts(problems) : own);
@@ -376,7 +384,7 @@ public final class Selection {
         return !found.hasErrors();
     }
 
-    /** The code of a lambda is a method of the class around it, and is guarded there. */
+    /** Guards lambdas, whose bodies are synthetic methods of the enclosing class. */
     private void lookAtLambdas() {
         for (ClassModel.Lambda each : type.lambdas()) {
             List<Applied> applied = origins.find(each);
@@ -466,7 +474,7 @@ public final class Selection {
                 : marks.read(method, found);
     }
 
-    /** What a method reads has to be asked from others then. */
+    /** Whether the class is {@code @Replicated}, in which case even reads must involve the other members. */
     private boolean isReplicated() {
         return index.annotation(type, Type.getDescriptor(Replicated.class)).isPresent();
     }
@@ -536,7 +544,7 @@ public final class Selection {
         }
     }
 
-    /** Annotations that guard nothing, but say something of what is saved. */
+    /** Checks an annotation that adds no guard, but affects what is saved. */
     private void look(Class<? extends Annotation> mark, List<AnnotationModel> annotations, @Nullable FieldModel field) {
         Optional<AnnotationModel> own = AnnotationModel.find(annotations, Type.getDescriptor(mark));
         if (own.isPresent()) {

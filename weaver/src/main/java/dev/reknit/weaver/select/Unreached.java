@@ -12,11 +12,11 @@ import dev.reknit.weaver.model.MethodModel;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Warnings of policies that never act, since the timeout of the same method ends attempts before. */
+/** Warns of policies that can never act, because the same method's timeout ends each attempt first. */
 final class Unreached {
     private Unreached() {}
 
-    /** Those of a method. */
+    /** Returns the warnings for a method. */
     static List<Problem> warnings(ClassModel type, MethodModel method, List<Applied> applied, ClassIndex index) {
         List<PolicyValues> policies = new ArrayList<>();
         for (Applied each : applied) {

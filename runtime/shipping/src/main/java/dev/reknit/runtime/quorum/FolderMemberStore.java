@@ -54,7 +54,7 @@ final class FolderMemberStore implements MemberStore {
             return null;
         }
         if (!version.name.equals(synced.get(cell))) {
-            SharedFiles.sync(number(version.name) == 1 ? folder : path(cell)); // Its writer may not have come to that.
+            SharedFiles.sync(number(version.name) == 1 ? folder : path(cell)); // Its writer may not have synced yet.
             synced.put(cell, version.name);
         }
         return version.bytes;
@@ -92,7 +92,7 @@ final class FolderMemberStore implements MemberStore {
         try {
             Files.move(cell.resolve(before.name + HEAD), cell.resolve(name + HEAD), StandardCopyOption.ATOMIC_MOVE);
         } catch (NoSuchFileException overtaken) {
-            return false; // The content stays for the next writer to delete: NFS may say this of a rename that it made.
+            return false; // The next writer deletes the content: NFS can report this for a successful rename.
         }
         SharedFiles.sync(cell);
         synced.put(number, name);

@@ -234,7 +234,7 @@ public final class Quorum implements AutoCloseable {
             return operation.join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof QuorumException refused) {
-                throw new QuorumException(String.valueOf(refused.getMessage())); // With the caller's stack.
+                throw new QuorumException(String.valueOf(refused.getMessage())); // For the caller's stack trace.
             }
             throw e;
         }
