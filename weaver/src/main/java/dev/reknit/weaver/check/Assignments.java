@@ -4,14 +4,14 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
-/** Finds what a method assigns to fields, and whether that comes directly from a call of some kind. */
+/** Finds a method's field assignments, and whether each value comes directly from a call that matches a filter. */
 final class Assignments extends MethodVisitor {
-    /** The calls that are looked for. */
+    /** The filter for the calls of interest. */
     interface Source {
         boolean is(String owner, String name, String descriptor);
     }
 
-    /** Is told of each assignment. */
+    /** Notified of each assignment. */
     interface Listener {
         void assigned(String field, boolean isStatic, boolean fromSource);
     }

@@ -33,7 +33,9 @@ final class BackedUpCheck implements Check {
         }
     }
 
-    /** Whatever depends on the machine that runs the program is checked when the method is called. */
+    /**
+     * Checks a path's syntax only. Anything that depends on the target machine is checked when the method is called.
+     */
     private static void checkPath(String attribute, String value, List<Violation> violations) {
         if (Locations.isNeverAPath(value)) {
             violations.add(

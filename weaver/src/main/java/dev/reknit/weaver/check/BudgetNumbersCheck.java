@@ -3,11 +3,11 @@ package dev.reknit.weaver.check;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.util.List;
 
-/** The rule of attributes that grant something to a budget. */
+/** Checks the attributes that configure a retry budget. */
 final class BudgetNumbersCheck {
     private BudgetNumbersCheck() {}
 
-    /** Warns of numbers for a budget that is not named. */
+    /** Warns if budget attributes are set without naming a budget. */
     static void warnWithoutBudget(Subject subject, Problems problems) {
         AnnotationValues values = subject.annotation();
         if (values.text("budget").isEmpty()) {

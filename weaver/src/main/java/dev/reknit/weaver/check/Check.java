@@ -1,7 +1,7 @@
 package dev.reknit.weaver.check;
 
-/** The rules of one annotation. */
+/** Validates one type of annotation. */
 interface Check {
-    /** Holds one use of the annotation against the rules and adds what is wrong, all of it. */
+    /** Validates one use of the annotation, and adds every problem found. */
     void check(Subject subject, Problems problems);
 }

@@ -25,7 +25,7 @@ import java.lang.annotation.Annotation;
 import java.util.Map;
 import java.util.Set;
 
-/** The rules of all annotations. */
+/** The registry of the checks of all annotations. */
 public final class Checks {
     private static final Map<Class<? extends Annotation>, Check> BY_ANNOTATION = Map.ofEntries(
             Map.entry(Atomic.class, new AtomicCheck()),
@@ -57,7 +57,7 @@ public final class Checks {
         return BY_ANNOTATION.keySet();
     }
 
-    /** Holds one use of an annotation against its rules. */
+    /** Validates one use of an annotation. */
     public static void check(Subject subject, Problems problems) {
         Check check = BY_ANNOTATION.get(subject.annotation().type());
         if (Shape.fits(subject, problems) && check != null) {

@@ -19,34 +19,34 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Results that do their work after the method has returned. A policy sees only the call, unless there is a {@link DeferredResult} for the
- * type.
+ * Detects result types that do their work after the method has returned. A policy guards only the call, unless a
+ * {@link DeferredResult} exists for the type.
  */
 public final class DeferredWork {
     private static final String SERVICE = DeferredResult.class.getName();
     private static final String FUTURE = "java/util/concurrent/Future";
     private static final String STAGE = "java/util/concurrent/CompletionStage";
 
-    /** By what to do about it, the types; subtypes are of their kind. */
+    /** The deferred types, including their subtypes, keyed by the fix to suggest. */
     private static final Map<String, List<String>> KINDS = Map.of(
             "return a collection",
             LaterWork.SEQUENCES,
             "return a CompletionStage, or add a service for the type (" + SERVICE + ")",
             LaterWork.TASKS);
 
-    /** Of these, subtypes are as often data that happen to give something. */
+    /** Matched exactly, because their subtypes are often plain data that happens to implement the interface. */
     private static final List<String> TASKS = List.of(
             "java/util/concurrent/Callable",
             "java/util/function/Supplier",
             "java/lang/Runnable",
             "kotlin/jvm/functions/Function0");
 
-    /** Our own services, for ways of weaving that find classes but no other files. */
+    /** Reknit's own services, listed for class indexes that cannot read service files. */
     private static final List<String> OWN = List.of("dev/reknit/reactor/MonoResult", "dev/reknit/reactor/FluxResult");
 
     private DeferredWork() {}
 
-    /** Whether the work of a method's results is guarded though it is done later. */
+    /** Whether the method's result is deferred work that Reknit can guard. */
     public static boolean isGuarded(MethodModel method, ClassIndex index) {
         if (method.isSuspend()) {
             return index.find("dev/reknit/kotlin/KotlinCoroutines").isPresent();
@@ -109,7 +109,7 @@ public final class DeferredWork {
         }
     }
 
-    /** What to do about a type; empty if its work is done when the method returns. */
+    /** Returns the fix to suggest for a deferred type; empty if the type is not deferred. */
     private static String cure(String name, Types types) {
         if (name.startsWith("reactor/core/")) {
             return "add the dependency dev.reknit:reknit-reactor, and declare the result as a Mono or Flux";
@@ -122,7 +122,7 @@ public final class DeferredWork {
         return TASKS.contains(name) ? "guard what it calls" : "";
     }
 
-    /** Found as the runtime finds it: by the type that the service says it is for. */
+    /** Whether a {@link DeferredResult} service handles the type, judging by the service's type argument. */
     private static boolean hasService(String name, ClassIndex index) {
         if (holdsWhatItHas(name)
                 || index.find(name).filter(DeferredWork::isGeneric).isEmpty()) {
@@ -140,7 +140,7 @@ public final class DeferredWork {
         return false;
     }
 
-    /** Strings, numbers and collections of the platform: most results are such, and nothing more need be read for them. */
+    /** A shortcut for the most common results, the JDK's strings, numbers and collections, which are never deferred. */
     private static boolean holdsWhatItHas(String name) {
         return RawClassFile.isPlatform(name) && name.indexOf('/', "java/util/".length()) < 0;
     }

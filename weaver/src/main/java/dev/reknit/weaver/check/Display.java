@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import net.bytebuddy.jar.asm.Type;
 
-/** How messages show things. */
+/** Formats values and signatures for messages. */
 final class Display {
     private Display() {}
 

@@ -12,11 +12,11 @@ import java.util.TreeSet;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * The rules of a pair of attributes that say for which failures a policy is: one lists them, the other
- * takes some out and wins. What is left to its default is in order; only what is written is looked at.
+ * Checks a pair of attributes that select a policy's failures: one includes exception types, and the other excludes
+ * them and takes precedence. Defaults are always valid, so only explicit values are checked.
  */
 final class FailureLists {
-    /** Interfaces, annotations and attributes of classes whose compilers do not ask for a throws clause. */
+    /** Interfaces, annotations and attributes that identify languages without checked exceptions. */
     private static final Set<String> UNDECLARED_INTERFACES = Set.of("groovy/lang/GroovyObject");
 
     private static final Set<String> UNDECLARED_ANNOTATIONS = Set.of("Lkotlin/Metadata;");
@@ -57,7 +57,7 @@ final class FailureLists {
         return false;
     }
 
-    /** A policy that is for nothing. */
+    /** Rejects an empty list, with which the policy would never apply. */
     void checkNotEmpty() {
         if (values().isWritten(on) && values().types(on).isEmpty()) {
             problems.error(
@@ -69,7 +69,7 @@ final class FailureLists {
         }
     }
 
-    /** What is in both lists, or in one for nothing or by mistake. */
+    /** Reports types that are in both lists, that have no effect, or that look like a wrong import. */
     void checkContradictions() {
         Namesakes.warn(at, problems, on);
         Namesakes.warn(at, problems, except);
@@ -110,7 +110,7 @@ final class FailureLists {
         }
     }
 
-    /** A method that hangs is no failure to a policy whose list does not cover what ends it. */
+    /** Warns if the method has a timeout but neither list covers its exception, so that a hang is not a failure. */
     void checkTimeouts() {
         if (at.hasPolicy(TIMEOUT) && values().isWritten(on) && !covers(on) && !covers(except)) {
             problems.warning(
@@ -148,8 +148,8 @@ final class FailureLists {
     }
 
     /**
-     * Checked exceptions that no caller can see, since the method does not declare them. Only what stands on the
-     * method itself is looked at: what a class lists is for all its methods. A stage may carry anything.
+     * Warns of listed checked exceptions that the method does not declare. Skips class-level annotations, whose lists
+     * serve all methods, and asynchronous methods, whose stages may fail with anything.
      */
     void checkOccurrence(Collection<MethodModel> run) {
         MethodModel method = at.guarded();

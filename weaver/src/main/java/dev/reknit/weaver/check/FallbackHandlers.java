@@ -41,7 +41,7 @@ final class FallbackHandlers {
                 : "has no constructor without parameters; add one, of any visibility";
     }
 
-    /** Whether Spring makes its objects, with whatever they need; the starter of Reknit asks it for them. */
+    /** Whether the class is a Spring bean. Reknit's starter gets it from Spring, so it needs no default constructor. */
     private static boolean isBean(ClassModel type) {
         return type.annotations().stream().anyMatch(each -> each.descriptor().startsWith(STEREOTYPE));
     }
@@ -52,7 +52,7 @@ final class FallbackHandlers {
         TypeUse given =
                 types.argument(new TypeUse.Named(handler.getInternalName(), List.of()), "dev/reknit/FallbackHandler");
         TypeUse result = Signatures.sourceResult(method);
-        // A handler of Object says that it answers for methods of many kinds.
+        // A handler of Object is meant for methods with different result types.
         boolean open = given instanceof TypeUse.Named named && named.name().equals("java/lang/Object");
         boolean fits = Signatures.hasNoResult(method) || open || answers(types, method, given);
         if (!fits) {

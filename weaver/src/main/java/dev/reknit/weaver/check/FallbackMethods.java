@@ -82,13 +82,13 @@ final class FallbackMethods {
         return type.getSort() == Type.OBJECT && types.mayBe(type.getInternalName(), THROWABLE.getInternalName());
     }
 
-    /** Returns the type of failures that a fitting method takes; null if it takes the parameters alone. */
+    /** Returns the failure type that a matching fallback takes; null if it has no failure parameter. */
     private @Nullable Type failure(MethodModel fallback) {
         Type[] taken = parameters(fallback);
         return Arrays.equals(taken, parameters(at.guarded())) ? null : taken[taken.length - 1];
     }
 
-    /** Whether one method takes the parameters of another, and then at most the failure. */
+    /** Whether a fallback takes the method's parameters, optionally followed by the failure. */
     private boolean takes(MethodModel fallback, MethodModel method) {
         Type[] wanted = parameters(method);
         Type[] taken = parameters(fallback);
@@ -129,7 +129,7 @@ final class FallbackMethods {
         }
     }
 
-    /** A method without a failure among its parameters answers for all. */
+    /** Warns of exception parameters that look like wrong imports. A fallback without one handles every failure. */
     private void warnOfNamesakes(List<MethodModel> fallbacks) {
 
         List<Type> taken = new ArrayList<>();
@@ -152,10 +152,7 @@ final class FallbackMethods {
                 + " or with a class of failures instead of Throwable";
     }
 
-    /**
-     * A fallback whose own fallbacks lead back: when all fail, they would call each other without
-     * end.
-     */
+    /** Rejects a cycle of fallbacks, which would recurse without end if all of them failed. */
     private void checkCycle() {
         Map<String, MethodModel> way = new LinkedHashMap<>();
         List<String> cycle = cycle(at.guarded(), way);

@@ -18,8 +18,8 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A class with its superclasses and interfaces: where names in annotations are looked up, in the order in
- * which the runtime does. For one thread.
+ * A class with its superclasses and interfaces. Resolves the member names in annotations, in the same order as the
+ * runtime. Not thread-safe.
  */
 final class Hierarchy {
     private final Map<String, ClassModel> types = new LinkedHashMap<>();
@@ -73,14 +73,14 @@ final class Hierarchy {
         return classes;
     }
 
-    /** Whether every supertype was found; otherwise a name that is missing may still be there. */
+    /** Whether every supertype was found. If not, a member that was not found may still exist. */
     boolean isComplete() {
         return isComplete;
     }
 
     /**
-     * Methods with a name as the class has them, where type variables are what it says they are; nearest first, none that another
-     * overrides.
+     * Returns the methods with a name, nearest first and without overridden ones. The type variables of supertypes are
+     * replaced by this class's type arguments.
      */
     List<Located> methods(String name) {
         Map<String, Located> found = new LinkedHashMap<>();
@@ -114,7 +114,7 @@ final class Hierarchy {
         return declared.with(Type.getMethodDescriptor(result, parameters));
     }
 
-    /** By class, what its type variables are here; made when it is first needed. */
+    /** Returns the bindings of each supertype's type variables, computed lazily. */
     private Map<String, Map<String, TypeUse>> arguments() {
         Map<String, Map<String, TypeUse>> known = arguments;
         if (known == null) {
@@ -140,15 +140,12 @@ final class Hierarchy {
                 .findFirst();
     }
 
-    /** Says that a name is unknown, and which one may have been meant. */
+    /** Returns the message for an unknown method name, with a spelling suggestion. */
     String unknownMethod(String name, String excluded) {
         return unknown("no method of that name", name, methodNames().filter(each -> !each.equals(excluded)));
     }
 
-    /**
-     * As {@link #unknownMethod}, for a field or a method that gives something without being given
-     * anything.
-     */
+    /** Like {@link #unknownMethod}, for a field or a getter. */
     String unknownSource(String name, String excluded) {
         Stream<String> fields =
                 types.values().stream().flatMap(each -> each.fields().stream()).map(FieldModel::name);

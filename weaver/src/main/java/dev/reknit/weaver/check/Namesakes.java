@@ -6,15 +6,15 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exceptions that are easily taken for those that policies throw: {@code java.util.concurrent.TimeoutException} is imported as
- * easily as ours, and who comes from another library may bring its exceptions along.
+ * Detects exceptions that are easily mistaken for those of Reknit's policies, such as
+ * {@code java.util.concurrent.TimeoutException} or the exceptions of another resilience library.
  */
 public final class Namesakes {
     private static final String PACKAGE = "dev/reknit/";
 
     private Namesakes() {}
 
-    /** Whether an exception is named as one of ours and is another. */
+    /** Whether a type is a foreign look-alike of one of Reknit's exceptions. */
     public static boolean contain(Type type) {
         return policy(type) != null;
     }
@@ -23,7 +23,7 @@ public final class Namesakes {
         return type.getSort() == Type.OBJECT ? ForeignFailures.policy(type.getClassName()) : null;
     }
 
-    /** Warns of one in a list of a method that has the policy which throws ours, unless ours is there, too. */
+    /** Warns if a list has the look-alike, but not the exception that one of the method's policies really throws. */
     static void warn(Subject at, Problems problems, String list) {
         List<Type> listed = at.annotation().types(list);
         for (Type each : listed) {
@@ -40,9 +40,9 @@ public final class Namesakes {
     }
 
     /**
-     * Warns where methods that answer for failures take one, and none takes ours.
+     * Warns if a fallback method takes the look-alike, and none takes Reknit's exception.
      *
-     * @param taken what the methods take that the fallback names
+     * @param taken the failure types that the fallback methods take
      */
     static void warnOfParameters(FailureLists failures, Subject at, Problems problems, List<Type> taken) {
         String name = at.annotation().text(FallbackMethods.ATTRIBUTE);
@@ -59,7 +59,10 @@ public final class Namesakes {
         }
     }
 
-    /** The policy of the method whose exception is named as this one, where no type covers that; null if there is none. */
+    /**
+     * Returns the method's policy whose exception this type resembles, if none of the types covers the real one;
+     * otherwise null.
+     */
     private static @Nullable String policyMissed(Subject at, List<Type> types, Type namesake) {
         String policy = policy(namesake);
         return policy != null && at.hasPolicy("L" + PACKAGE + policy + ";") && !covers(at, types, ours(policy))

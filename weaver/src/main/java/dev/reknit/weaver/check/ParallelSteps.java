@@ -11,7 +11,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 
 /**
  * Finds steps that a workflow hands to other threads, where they would be plain calls. Tasks are not followed through
- * variables: in a body that uses other threads, each one counts unless the next call is known to run it in place.
+ * variables: in a body that uses other threads, every task is assumed to be handed over, unless the next call is known
+ * to run it on the same thread.
  */
 record ParallelSteps(Subject subject, WorkflowCalls calls) {
     private static final String STREAMS = "java/util/stream/";

@@ -3,7 +3,7 @@ package dev.reknit.weaver.check;
 import dev.reknit.runtime.config.UnreachedDurations;
 import java.time.temporal.ChronoUnit;
 
-/** What an annotation says, for {@link UnreachedDurations}. */
+/** Exposes an annotation's values to {@link UnreachedDurations}. */
 public record PolicyValues(Subject at) implements UnreachedDurations.Values {
     @Override
     public String name() {

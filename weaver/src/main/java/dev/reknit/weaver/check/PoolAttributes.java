@@ -8,12 +8,15 @@ import java.util.List;
 import java.util.function.Predicate;
 import net.bytebuddy.jar.asm.Type;
 
-/** The rules of those attributes of {@link dev.reknit.Redundant} that judge the instances of a field, or the replicas of a class. */
+/**
+ * Checks the attributes of {@link dev.reknit.Redundant} that control how the instances of a field, or the replicas of a
+ * class, are evaluated.
+ */
 final class PoolAttributes {
     private final Subject at;
     private final Problems problems;
 
-    /** Whether the methods that they name are called on no object. */
+    /** Whether the methods that the attributes name must be static. */
     private final boolean isStatic;
 
     PoolAttributes(Subject at, Problems problems) {
@@ -47,7 +50,7 @@ final class PoolAttributes {
         checkMethod("agree", "result, result", 2, "boolean", Type.BOOLEAN_TYPE::equals);
     }
 
-    /** Warns of attributes that do nothing by themselves. */
+    /** Warns of attributes that have no effect without another setting. */
     private void warnOfIdle(AnnotationValues redundant) {
         String strategy = redundant.constant("strategy");
         if (!strategy.equals("VOTE")) {
@@ -83,7 +86,7 @@ final class PoolAttributes {
         }
     }
 
-    /** Checks an attribute that names a method which says something of instances or results. */
+    /** Checks an attribute that names a callback on instances or results. */
     private void checkMethod(String attribute, String takes, int parameters, String gives, Predicate<Type> isResult) {
         String name = at.annotation().text(attribute);
         if (name.isEmpty()) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import net.bytebuddy.jar.asm.Type;
 
-/** The rules of {@link Probe}, which stands on a method of the interface of a redundant field. */
+/** Checks {@link Probe}, which annotates a method of a {@code @Redundant} field's interface. */
 final class ProbeMethod {
     private static final String DESCRIPTOR = Type.getDescriptor(Probe.class);
     private static final Set<String> RESULTS = Set.of("Z", "V", "Ljava/net/InetSocketAddress;", "Ljava/net/URI;");

@@ -4,15 +4,15 @@ import dev.reknit.runtime.event.WeaveCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something wrong with an annotation.
+ * An error or warning about an annotation, a rule or a setting.
  *
  * @param severity whether it fails the build
- * @param className binary name of the class; a file and line, if it is about a file beside the classes
+ * @param className the binary name of the class; or a file and line, for a problem in a rule or configuration file
  * @param member the method or field, such as {@code fetch(String)}; empty for the class
  * @param attribute the annotation and attribute, such as {@code Retry.delay}; or the annotation alone; empty if it is about neither
- * @param found the value found; null where the annotation as such is wrong
+ * @param found the value found; null if the problem concerns the annotation as a whole
  * @param allowed the values allowed; null where none are
- * @param message what is wrong and how to mend it, one sentence without the place
+ * @param message the cause and the fix, in one sentence without the location
  * @param code identifies a warning in the log of the agent; null for errors, and for warnings that only builds report
  */
 public record Problem(
@@ -45,17 +45,17 @@ public record Problem(
         WARNING
     }
 
-    /** A problem of a file beside the classes, at a place such as {@code reknit.rules:3}. */
+    /** Creates a problem in a rule or configuration file, at a location such as {@code reknit.rules:3}. */
     public static Problem at(String place, Severity severity, String message) {
         return new Problem(severity, place, "", "", null, null, message);
     }
 
-    /** An error about an annotation of a class as such. */
+    /** Creates an error about a class-level annotation as a whole. */
     public static Problem ofClass(String className, String annotation, String message) {
         return new Problem(Severity.ERROR, className, "", annotation, null, null, message);
     }
 
-    /** The same where it is no error, but has an annotation left out that came from elsewhere. */
+    /** Downgrades an error to a "not applied" warning, for an inherited or composed annotation that is dropped. */
     public Problem asWarning() {
         return severity == Severity.WARNING
                 ? this
@@ -70,7 +70,7 @@ public record Problem(
                         WeaveCode.ANNOTATION_NOT_APPLIED);
     }
 
-    /** The same, of an annotation that a rule added. */
+    /** Returns a copy that names the rule which added the annotation. */
     public Problem by(String rule) {
         return new Problem(severity, className, member, attribute, found, allowed, rule + ": " + message, code);
     }

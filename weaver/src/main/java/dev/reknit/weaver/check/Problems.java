@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Collects problems; all of them, not only the first, and each once. */
+/** Collects all problems, in order and without duplicates. */
 public final class Problems {
     private final Set<Problem> all = new LinkedHashSet<>();
 
-    /** Adds an error about an attribute's value, which is given as the class file has it. */
+    /** Adds an error about an attribute's value, given in its class file representation. */
     public void error(Subject at, String attribute, @Nullable Object found, @Nullable String allowed, String message) {
         add(Problem.Severity.ERROR, null, at, attribute, found == null ? null : Display.value(found), allowed, message);
     }
 
-    /** Adds an error about the annotation as such. */
+    /** Adds an error about the annotation as a whole. */
     public void error(Subject at, String message) {
         add(Problem.Severity.ERROR, null, at, "", null, null, message);
     }
@@ -33,7 +33,10 @@ public final class Problems {
                 "is out of range");
     }
 
-    /** Adds a warning that only builds and the weave report show. One about durable state needs a code. */
+    /**
+     * Adds a warning that only builds and the weave report show. A warning about durable state must have a code
+     * instead.
+     */
     public void warning(Subject at, String message) {
         add(Problem.Severity.WARNING, null, at, "", null, null, message);
     }

@@ -8,7 +8,9 @@ import java.util.List;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
-/** What can be read once only, as arguments of calls that may be made again, and as results that are kept. */
+/**
+ * Detects types that can be read only once, such as streams, in the arguments of retried calls and in cached results.
+ */
 public final class ReadOnceTypes {
     private static final List<String> KINDS =
             ReadOnce.names().stream().map(each -> each.replace('.', '/')).toList();
@@ -33,7 +35,7 @@ public final class ReadOnceTypes {
         return types.isAny(name, KINDS) && !types.isAny(name, WRITTEN);
     }
 
-    /** The part of a type that can be read once only: itself, or what it holds; null if there is none. */
+    /** Returns the name of the type, or of an element or type argument, that can be read only once; otherwise null. */
     static @Nullable String in(TypeUse use, Types types) {
         if (use instanceof TypeUse.Array array) {
             return in(array.element(), types);
@@ -45,7 +47,7 @@ public final class ReadOnceTypes {
             return named.display();
         }
         if (Lambdas.isTask(named.name())) {
-            return null; // gives a new one each time
+            return null; // supplies a new one each time
         }
         for (TypeUse each : named.arguments()) {
             String found = in(each, types);
@@ -59,7 +61,7 @@ public final class ReadOnceTypes {
     /**
      * Warns of arguments that a second attempt would find empty.
      *
-     * @param consequence what is done about it, as a clause
+     * @param consequence a clause that says how the policy reacts
      */
     static void warn(Subject at, Problems problems, String consequence) {
         Types types = at.types();

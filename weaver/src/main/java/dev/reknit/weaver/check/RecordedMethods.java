@@ -81,7 +81,7 @@ public final class RecordedMethods {
         return step != null && undo.equals(step.values().get("undo"));
     }
 
-    /** Refuses an override that would lose a guarantee of the method that callers name. */
+    /** Rejects an override that would lose a guarantee of the overridden method. */
     public void checkOverride(MethodModel method, Problems problems) {
         List<Inherited> overridden = overridden(method);
         for (Inherited each : overridden) {
@@ -115,7 +115,7 @@ public final class RecordedMethods {
                 : null;
     }
 
-    /** Refuses a class that implements a step of an interface by a plain method of a superclass. */
+    /** Rejects a class that implements an interface's step with an unrecorded method inherited from a superclass. */
     public void checkImplementations(Problems problems) {
         for (Inherited each : inherited) {
             if (each.owner.isInterface()) {

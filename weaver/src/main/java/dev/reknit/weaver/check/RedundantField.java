@@ -58,7 +58,7 @@ final class RedundantField {
         if (field.isFinal()) {
             problems.error(at, "the field is final, but Reknit fills it; remove final");
         }
-        // Of a woven class, the assignment is Reknit's own.
+        // In a woven class, the assignment is Reknit's own.
         List<MethodModel> assigning =
                 at.type().isWoven() ? List.of() : at.type().methods();
         for (MethodModel each : assigning) {
@@ -135,7 +135,7 @@ final class RedundantField {
         }
     }
 
-    /** What is in a source; null if it is none. */
+    /** Returns the element type of a source of instances; null if the type is not a valid source. */
     private @Nullable TypeUse element(TypeUse source) {
         if (source instanceof TypeUse.Array array) {
             return array.element() instanceof TypeUse.Primitive ? null : array.element();

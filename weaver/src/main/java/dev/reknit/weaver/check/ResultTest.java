@@ -6,7 +6,7 @@ import java.util.List;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of an attribute that names a method which says something of a result. */
+/** Checks an attribute that names a predicate on the method's result. */
 final class ResultTest {
     private final Subject at;
     private final Problems problems;
@@ -20,7 +20,7 @@ final class ResultTest {
         this.name = at.annotation().text(attribute);
     }
 
-    /** Checks the attribute; an empty name is none. */
+    /** Checks the attribute, unless it is empty. */
     static void check(Subject at, Problems problems, String attribute) {
         ResultTest test = new ResultTest(at, problems, attribute);
         if (!test.name.isEmpty()) {
@@ -50,7 +50,7 @@ final class ResultTest {
         }
     }
 
-    /** Of overloads, the one that Java would call for the result; null if that cannot be said. */
+    /** Returns the overload that Java would choose for the result type; null if that is ambiguous or none fits. */
     private @Nullable MethodModel mostSpecific(List<MethodModel> tests) {
         TypeUse result = StandIn.value(at.guarded(), at.types());
         List<MethodModel> fitting = new ArrayList<>(tests);

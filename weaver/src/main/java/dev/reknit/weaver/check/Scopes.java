@@ -58,7 +58,7 @@ final class Scopes {
         }
     }
 
-    /** Checks the type of a key. One that other processes must recognize needs a text form, and any other needs equals. */
+    /** Checks the type of a key. A key shared across processes needs a string form; any other needs {@code equals}. */
     static void checkKeyType(Subject subject, boolean acrossProcesses, Problems problems) {
         MethodModel method = subject.guarded();
         if (!subject.annotation().constant("scope").equals("KEY")

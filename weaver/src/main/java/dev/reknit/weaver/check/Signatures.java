@@ -11,11 +11,11 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads generic signatures (Java Virtual Machine Specification, section 4.7.9.1). Where there is none, or
- * one that no compiler wrote, the types of the descriptor are given.
+ * Reads generic signatures (Java Virtual Machine Specification, section 4.7.9.1). If a signature is missing or
+ * malformed, the types of the descriptor are used.
  */
 final class Signatures {
-    /** An array's dimensions are no more, and compilers nest type arguments far less. */
+    /** The maximum nesting depth: the JVM's limit for array dimensions, and far more than real type arguments need. */
     private static final int DEEPEST = 255;
 
     private final String text;

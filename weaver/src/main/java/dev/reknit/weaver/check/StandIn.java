@@ -3,14 +3,14 @@ package dev.reknit.weaver.check;
 import dev.reknit.weaver.model.MethodModel;
 import net.bytebuddy.jar.asm.Type;
 
-/** The rules for a method that answers in place of another. */
+/** Checks a method that substitutes for the guarded one: a fallback or an alternate. */
 final class StandIn {
     private static final String STAGE = "java/util/concurrent/CompletionStage";
     private static final String FUTURE = "java/util/concurrent/Future";
 
     private StandIn() {}
 
-    /** What the result of a method is in the end: of a stage, its value. */
+    /** Returns the type of a method's eventual value, unwrapping a stage, future or other deferred result. */
     static TypeUse value(MethodModel method, Types types) {
         TypeUse result = Signatures.sourceResult(method);
         if (method.isAsynchronous()) {
@@ -24,7 +24,7 @@ final class StandIn {
                 : result;
     }
 
-    /** Adds what keeps one method from answering for the guarded one, apart from its parameters. */
+    /** Checks the substitute's result type and static modifier. Its parameters are checked elsewhere. */
     static void check(Subject at, Problems problems, String attribute, MethodModel other) {
         MethodModel method = at.guarded();
         if (!fits(at.types(), method, other)) {
@@ -56,7 +56,7 @@ final class StandIn {
         if (!method.isAsynchronous()) {
             return types.returns(Signatures.sourceResult(method), given);
         }
-        // The caller gets a stage of Reknit's own, so any stage will do, and in the place of a future any of either.
+        // The caller gets Reknit's own stage, so any stage will do. For a Future, any stage or future will.
         return given instanceof TypeUse.Named result
                 && (gives(result, STAGE, types, method)
                         || (method.returnsFuture() && gives(result, FUTURE, types, method)));

@@ -23,7 +23,7 @@ final class StepCheck implements Check {
         }
     }
 
-    /** Refuses a result that cannot be recorded. */
+    /** Rejects a result that cannot be recorded. */
     static void checkResult(Subject subject, Problems problems) {
         MethodModel method = subject.guarded();
         if (method.isAsynchronous() || method.isSuspend() || DeferredWork.isGuarded(method, subject.index())) {

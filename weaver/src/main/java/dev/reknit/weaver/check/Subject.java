@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * One use of an annotation that takes effect.
  *
  * @param type the class in which it takes effect
- * @param method the method that it guards; null on a field
- * @param field the field; null on a method
+ * @param method the method that it guards; null on a field or a class
+ * @param field the field; null on a method or a class
  * @param annotation its values
  * @param index finds other classes
  */
@@ -33,17 +33,15 @@ public record Subject(
         return method != null ? method.display() : field != null ? field.name() : "";
     }
 
-    /**
-     * Whether the annotation stands on the member itself, rather than on its class or in a rule.
-     */
+    /** Whether the annotation is declared on the member itself, rather than on its class or in a rule. */
     boolean isOwn() {
         return method == null
                 || method.annotation(annotation.written().descriptor()).isPresent();
     }
 
     /**
-     * The same, or the class or superclass on which the annotation stands. What is wrong with the values alone
-     * is reported of this, once for all methods.
+     * Returns the subject for the place where the annotation is declared. Problems with its values alone are reported
+     * there, once for all the methods that inherit it.
      */
     Subject declaration() {
         Declarations.Found found = method == null || isOwn()
@@ -56,7 +54,7 @@ public record Subject(
                 : new Subject(found.owner(), found.on(), null, annotation, index);
     }
 
-    /** Whether the state that a failed attempt leaves is restored. */
+    /** Whether the changes of a failed attempt are rolled back. */
     boolean isCheckpointed() {
         return method != null
                 && !method.isSuspend()
@@ -68,12 +66,12 @@ public record Subject(
                                 && index.annotation(type, CHECKPOINTED).isPresent()));
     }
 
-    /** The annotation by which it is, as messages show it. */
+    /** Returns the name of the annotation that causes the rollback, for messages. */
     String checkpointing() {
         return method != null && method.annotation(AtomicCheck.ANNOTATION).isPresent() ? "@Atomic" : "@Checkpointed";
     }
 
-    /** Whether an annotation of a descriptor holds for the method. */
+    /** Whether an annotation with this descriptor applies to the method. */
     boolean hasPolicy(String descriptor) {
         return method != null
                 && new Declarations(type, index).find(method, descriptor).isPresent();
@@ -86,7 +84,7 @@ public record Subject(
         return found != null && value.equals(found.annotation().values().get(attribute));
     }
 
-    /** What annotations of a method are held against; there is none on a field or a class. */
+    /** Returns the guarded method. Must not be called for an annotation on a field or a class. */
     MethodModel guarded() {
         return Objects.requireNonNull(method, "not on a method");
     }

@@ -6,21 +6,21 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import net.bytebuddy.jar.asm.Type;
 
-/** A type as it stands in a generic signature or a descriptor. Immutable. */
+/** A type as it appears in a generic signature or a descriptor. Immutable. */
 sealed interface TypeUse {
-    /** What is not known: a wildcard without an upper bound, a raw type's argument. */
+    /** An unknown type: a wildcard without an upper bound, or a raw type's argument. */
     TypeUse UNKNOWN = new Unknown();
 
-    /** How deeply type arguments are followed: {@code class Node<T> { Node<Map<T, T>> next; }} has no end of them. */
+    /** The maximum depth of type arguments. {@code class Node<T> { Node<Map<T, T>> next; }} would expand forever. */
     int DEEPEST = 5;
 
     /** Replaces type variables; those without a value, and what would be nested too deeply, become {@link #UNKNOWN}. */
     TypeUse bind(Map<String, TypeUse> variables);
 
     /**
-     * The type that it is at run time.
+     * Returns the erasure of this type.
      *
-     * @param otherwise what it is if that is not known
+     * @param otherwise the type to return if the erasure is unknown
      */
     default Type erased(Type otherwise) {
         return otherwise;

@@ -9,10 +9,7 @@ import java.util.Set;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What can be said of types without loading them. Where a class is not found, the use is given the
- * benefit of the doubt.
- */
+/** Answers questions about types without loading them. If a class is not found, its use is assumed to be valid. */
 record Types(ClassIndex index) {
     private static final Map<String, Integer> PRIMITIVES = Map.of(
             "java/lang/Boolean", Type.BOOLEAN,
@@ -25,7 +22,7 @@ record Types(ClassIndex index) {
             "java/lang/Double", Type.DOUBLE,
             "java/lang/Void", Type.VOID);
 
-    /** How far up a type argument is followed; in damaged classes there may be no end. */
+    /** The maximum number of supertypes to follow for a type argument; damaged classes may form a cycle. */
     private static final int MOST_SUPERTYPES = 100;
 
     /** To which primitives each widens (Java Language Specification, section 5.1.2). */
@@ -54,8 +51,8 @@ record Types(ClassIndex index) {
     }
 
     /**
-     * Whether what stands for a result may be returned in its place: as {@link #takes} without widening, since the woven
-     * method unboxes exactly its own type.
+     * Whether a substitute value may be returned as a result type. Like {@link #takes}, but without widening, because
+     * the woven method unboxes exactly its own type.
      */
     boolean returns(TypeUse result, TypeUse value) {
         if (result instanceof TypeUse.Primitive wanted) {
@@ -95,7 +92,7 @@ record Types(ClassIndex index) {
         return use instanceof TypeUse.Named named ? PRIMITIVES.getOrDefault(named.name(), -1) : -1;
     }
 
-    /** What stands for a type where only a class can. */
+    /** Returns the wrapper class of a primitive type, and any other type unchanged. */
     static TypeUse boxed(TypeUse use) {
         return use instanceof TypeUse.Primitive primitive ? new TypeUse.Named(boxedName(primitive), List.of()) : use;
     }
@@ -114,7 +111,7 @@ record Types(ClassIndex index) {
         return index.isSubtype(name, of).orElse(true);
     }
 
-    /** Whether a class is one of several others, or has one of them among its supertypes, for certain. */
+    /** Whether a class is known to be one of several others, or a subtype of one. */
     boolean isAny(String name, List<String> others) {
         Class<?> platform = RawClassFile.isPlatform(name) ? platform(name) : null;
         for (String each : others) {
@@ -127,7 +124,7 @@ record Types(ClassIndex index) {
         return false;
     }
 
-    /** Those of the platform are at hand, and large to read; null if there is no such class. */
+    /** Loads a JDK class, which is cheaper than parsing its large class file; null if there is no such class. */
     private static @Nullable Class<?> platform(String name) {
         try {
             return RawClassFile.isPlatform(name)
@@ -143,16 +140,14 @@ record Types(ClassIndex index) {
         return index.isSubtype(name, of).orElse(false);
     }
 
-    /**
-     * Whether objects of both classes can exist that are one object. Of classes, not of interfaces.
-     */
+    /** Whether one object may be an instance of both classes. Not valid for interfaces. */
     boolean overlap(String one, String other) {
         return mayBe(one, other) || mayBe(other, one);
     }
 
     /**
-     * The first type argument that a use has as one of its supertypes: {@code Mirror} for {@code
-     * MirrorList} as {@code Iterable}.
+     * Returns the first type argument of a type when viewed as one of its supertypes: {@code Mirror} for
+     * {@code MirrorList} as {@code Iterable}.
      */
     TypeUse argument(TypeUse use, String supertype) {
         return argument(use, supertype, MOST_SUPERTYPES);

@@ -4,14 +4,11 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.util.List;
 
-/** The rule of attributes that hold a unit. */
+/** Checks attributes that specify a time unit. */
 final class Units {
     private Units() {}
 
-    /**
-     * Warns of a unit that was written while its amounts were not: it silently changes their
-     * defaults.
-     */
+    /** Warns if a unit is set but none of its amounts is, which silently rescales their defaults. */
     static void warn(Subject subject, Problems problems, String unit, List<String> amounts) {
         AnnotationValues values = subject.annotation();
         if (values.isWritten(unit) && !isAnyWritten(values, amounts)) {

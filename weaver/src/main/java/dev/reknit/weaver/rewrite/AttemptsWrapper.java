@@ -125,10 +125,7 @@ final class AttemptsWrapper {
         emit.returnUnboxed();
     }
 
-    /**
-     * Lets the gate inspect a result declared as {@code Object}, which may turn out to be a future or other deferred
-     * work.
-     */
+    /** Lets the gate inspect a result declared as {@code Object}, and warn if it turns out to be deferred work. */
     private void look(int result) {
         if (emit.result().getDescriptor().equals("L" + Names.OBJECT + ";")) {
             gate.load(code, owner);
