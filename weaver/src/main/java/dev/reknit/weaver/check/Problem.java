@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param severity whether it fails the build
  * @param className the binary name of the class; or a file and line, for a problem in a rule or configuration file
  * @param member the method or field, such as {@code fetch(String)}; empty for the class
- * @param attribute the annotation and attribute, such as {@code Retry.delay}; or the annotation alone; empty if it is about neither
+ * @param attribute the annotation and attribute, such as {@code Retry.delay}; or the annotation alone; empty if it is
+ *     about neither
  * @param found the value found; null if the problem concerns the annotation as a whole
  * @param allowed the values allowed; null where none are
  * @param message the cause and the fix, in one sentence without the location

@@ -100,7 +100,8 @@ public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel
 
     /**
      * Returns a value in the form in which {@link AnnotationModel#values()} has it. A value of the wrong type reads as
-     * the default, because selection and the checks of other members read an annotation before its own check rejects it.
+     * the default, because selection and the checks of other members read an annotation before its own check rejects
+     * it.
      */
     public Object value(String attribute) {
         Object own = written.values().get(attribute);

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>on the method;
- *   <li>unless it is private or static, on its class and then on each superclass: there first on the abstract method that it
- *       implements, then on the class;
- *   <li>on the interfaces of all these, nearest first: first on the method that it implements, then on the interface; not for
- *       {@code equals}, {@code hashCode} and {@code toString}.
+ *   <li>unless it is private or static, on its class and then on each superclass: there first on the abstract method
+ *       that it implements, then on the class;
+ *   <li>on the interfaces of all these, nearest first: first on the method that it implements, then on the interface;
+ *       not for {@code equals}, {@code hashCode} and {@code toString}.
  * </ol>
  *
  * <p>In each place, the annotation may come from a {@linkplain Carriers composed annotation}. Not thread-safe.

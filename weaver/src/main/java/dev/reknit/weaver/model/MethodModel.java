@@ -57,8 +57,8 @@ public record MethodModel(
     /**
      * Something that may change an object.
      *
-     * @param own the method of the same class that is called; null for a value that is stored in a field or an array, and for a call of
-     *     other code
+     * @param own the method of the same class that is called; null for a value that is stored in a field or an array,
+     *     and for a call of other code
      */
     public record Effect(@Nullable Call own) {}
 

@@ -5,7 +5,10 @@ import dev.reknit.weaver.check.Problem;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Chooses classes by {@linkplain ClassNamePattern name}. Without includes every class is chosen; an exclude wins over an include. */
+/**
+ * Chooses classes by {@linkplain ClassNamePattern name}. Without includes every class is chosen; an exclude wins over
+ * an include.
+ */
 final class ClassFilter {
     private final List<ClassNamePattern> includes;
     private final List<ClassNamePattern> excludes;

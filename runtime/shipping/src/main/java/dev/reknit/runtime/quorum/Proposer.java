@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes registers by CASPaxos [1]: single-decree Paxos [2] in which the proposer does not repeat the value of the
- * highest ballot that it finds, but proposes a function of it. There is no log and no leader, so members can be passive.
+ * highest ballot that it finds, but proposes a function of it. There is no log and no leader, so members can be
+ * passive.
  *
  * <p>A change takes three round trips to a majority: read, prepare, accept. The read finds a ballot that can win. If it
  * shows a decided value that the function leaves unchanged, nothing is written, so processes waiting for a lease do not

@@ -42,7 +42,9 @@ final class Client {
         this.random = new Random(seed + number);
     }
 
-    /** Writes until the server does not answer any more. Counts the latch down after the first change, or on failure. */
+    /**
+     * Writes until the server does not answer any more. Counts the latch down after the first change, or on failure.
+     */
     void writeUntilKilled(int port, CountDownLatch started) {
         try {
             while (true) {

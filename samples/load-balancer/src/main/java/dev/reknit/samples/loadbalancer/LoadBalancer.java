@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Three servers, each a process, are killed, frozen, slowed and made to lie, while four threads ask for prices. Prints a
- * line for each second, and how reliable the servers were.
+ * Three servers, each a process, are killed, frozen, slowed and made to lie, while four threads ask for prices. Prints
+ * a line for each second, and how reliable the servers were.
  */
 public final class LoadBalancer {
     private static final int CLIENTS = 4;
