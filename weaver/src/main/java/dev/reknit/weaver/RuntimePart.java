@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** An artifact of the runtime, which is a module as well. Each brings those before it. */
+/** An artifact of the runtime, which is also a module. Each depends on the ones before it. */
 public enum RuntimePart {
-    /** Policies about calls. */
+    /** Call policies, such as retries and timeouts. */
     POLICIES("policies", "dev/reknit/runtime/Woven", "dev/reknit/runtime/"),
-    /** Objects that are put back. */
+    /** Rollback of objects in memory. */
     STATE("state", "dev/reknit/runtime/state/CheckpointGate", "dev/reknit/runtime/state/"),
-    /** Objects that survive a crash. */
+    /** Durable objects, which survive a crash. */
     DURABLE(
             "durable",
             "dev/reknit/runtime/durable/DurableGate",
@@ -22,7 +22,7 @@ public enum RuntimePart {
             "dev/reknit/runtime/journal/",
             "dev/reknit/runtime/atomic/",
             "dev/reknit/runtime/durable/"),
-    /** What applications name that do not choose. */
+    /** The whole runtime, for applications that do not choose a part. */
     ALL("runtime", "dev/reknit/runtime/all/RuntimeOpener");
 
     private final String name;
@@ -35,12 +35,12 @@ public enum RuntimePart {
         this.packages = List.of(packages);
     }
 
-    /** What a pom names. */
+    /** Returns the Maven artifact ID. */
     public String artifact() {
         return "reknit-" + name;
     }
 
-    /** What a module declaration names. */
+    /** Returns the Java module name. */
     public String module() {
         return "dev.reknit." + name;
     }
@@ -52,7 +52,7 @@ public enum RuntimePart {
                 : List.of(module());
     }
 
-    /** The modules that bring this part. */
+    /** Returns the modules that include this part: its own and those of the later parts. */
     Set<String> modulesWithIt() {
         return Arrays.stream(values())
                 .filter(each -> each.compareTo(this) >= 0)
@@ -60,7 +60,7 @@ public enum RuntimePart {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether the classes of a project see it. */
+    /** Whether this part is on a class path. */
     public boolean isOn(ClassIndex classPath) {
         return classPath.find(witness).isPresent();
     }
