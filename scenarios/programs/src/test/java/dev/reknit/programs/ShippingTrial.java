@@ -103,13 +103,21 @@ final class ShippingTrial {
                 playTogether(program);
                 playAlone(program);
             }
-            // Not after the crash, which may interrupt a compaction.
-            assertThat(events.withCode(StoreCode.COMPACTION_FAILED)).isEmpty();
-            assertThat(events.withCode(StoreCode.CHANGE_AFTER_COLLECTION)).isEmpty();
+            assertNoFaults(events);
             isKilled = random.nextInt(3) > 0;
         } finally {
             end(environment, isKilled);
         }
+        if (!isKilled) { // A simulated crash fails the compaction that it interrupts.
+            assertNoFaults(events);
+        }
+    }
+
+    private static void assertNoFaults(RecordedEvents events) {
+        assertThat(events.withCode(StoreCode.COMPACTION_FAILED)).isEmpty();
+        assertThat(events.withCode(StoreCode.CHANGE_AFTER_COLLECTION)).isEmpty();
+        // The context class loader has the plain twin's classes.
+        assertThat(events.withCode(StoreCode.RECOVERY_CLASS_NOT_WOVEN)).isEmpty();
     }
 
     private void end(Environment environment, boolean isKilled) {

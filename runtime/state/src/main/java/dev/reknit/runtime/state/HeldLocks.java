@@ -2,9 +2,12 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.Ephemeral;
 import dev.reknit.FaultToleranceException;
+import dev.reknit.LockTimeoutException;
 import dev.reknit.Redundant;
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.time.Clock;
 import java.lang.ref.Reference;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -14,7 +17,9 @@ import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,6 +160,47 @@ public abstract class HeldLocks {
             lock.holder(this);
         }
         keep(lock, heldBefore);
+    }
+
+    /**
+     * Takes a lock that the caller releases again, unless a call holds it. Since this never waits for a call, it needs no
+     * place in the order of the locks.
+     *
+     * @param isBackground accepts the threads that are waited for
+     * @param of names the object of the lock
+     * @return false if another thread or another unit holds the lock
+     * @throws LockTimeoutException if background work holds it for longer than the unit's lock timeout
+     */
+    public final boolean borrow(InstanceLock lock, Predicate<Thread> isBackground, Object of) {
+        Clock clock = Environment.current().clock();
+        long began = clock.nanoTime();
+        boolean interrupted = false;
+        try {
+            while (!lock.tryLock()) {
+                Thread owner = lock.owner();
+                if (owner != null && (!isBackground.test(owner) || lock.isHeldByUnit())) {
+                    return false;
+                }
+                if (owner != null && clock.nanoTime() - began >= limitNanos) {
+                    throw new LockTimeoutException(this + " was rolled back: it must search " + of
+                            + " for a moved part, and thread " + owner.getName() + " has held that object for too"
+                            + " long. Put @Retry on the atomic method, or raise its @Atomic(lockTimeout)");
+                }
+                try {
+                    // Wakes up regularly, since a call may take the lock next.
+                    if (lock.tryLock(1, TimeUnit.MILLISECONDS)) {
+                        break;
+                    }
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
+            }
+            return true;
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /** Keeps an object that is about to be locked reachable until the unit ends. */

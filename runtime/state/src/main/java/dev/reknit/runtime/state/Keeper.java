@@ -45,6 +45,10 @@ public abstract class Keeper {
     static final long KEEPERS = (1L << Long.SIZE - FLAG_BITS - NUMBER_BITS) - 1;
 
     static final AtomicLong LAST = new AtomicLong();
+
+    /** The highest number that any keeper has given. */
+    private static final AtomicLong HIGHEST = new AtomicLong();
+
     private static final Map<Long, Reference> ALL = new ConcurrentHashMap<>();
     private static final ReferenceQueue<Keeper> COLLECTED = new ReferenceQueue<>();
 
@@ -143,6 +147,9 @@ public abstract class Keeper {
         }
         if (number > highest) {
             highest = number;
+            if (number > HIGHEST.get()) {
+                HIGHEST.accumulateAndGet(number, Math::max);
+            }
         }
         if (object.reknit$mark() == (WATCHED | ASKED | bound(object, claim))) {
             return true;
@@ -317,9 +324,15 @@ public abstract class Keeper {
             all(object).forEach(each -> each.sharedWritten(object));
         } else if (keeper != null) {
             keeper.told(object);
-        } else if (mark < 0 && (mark & NUMBERS) != 0 && owner(object) <= LAST.get()) {
+        } else if (mark < 0 && (mark & NUMBERS) != 0 && wasIssued(bound(object, mark))) {
             Orphans.tell(object);
         }
+    }
+
+    /** Returns whether any keeper can have made a claim. A mark that reflection has copied decodes to random bits. */
+    private static boolean wasIssued(long claim) {
+        long last = LAST.get();
+        return last > KEEPERS || (keeper(claim) <= last && (claim & NUMBERS) <= HIGHEST.get());
     }
 
     /**

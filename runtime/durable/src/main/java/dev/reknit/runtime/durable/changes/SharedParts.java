@@ -127,15 +127,17 @@ public final class SharedParts {
                 && other.state() == DurableObject.State.READY
                 && own.store().isFirst(List.of(own.type().type(), other.type().type(), part.getClass()))) {
             var unused = other.store().submit(() -> {
-                if (has(other, part) && has(own, part)) {
+                // With both locks, since the part may move again between two searches. Skipped if calls keep either
+                // busy.
+                if (own.betweenCalls(() -> other.betweenCalls(() -> has(other, part) && has(own, part)))) {
                     own.store().report(StoreCode.STATE_SHARED, part.getClass().getTypeName(), own, other);
                 }
             });
         }
     }
 
-    /** False if calls leave no time to look. */
+    /** A removed or released object may still refer to a part, but does not save it. */
     private static boolean has(DurableObject durable, Object part) {
-        return durable.betweenCalls(() -> durable.unsaved().has(part));
+        return durable.state() == DurableObject.State.READY && durable.unsaved().has(part);
     }
 }

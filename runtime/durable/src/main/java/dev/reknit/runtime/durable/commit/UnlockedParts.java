@@ -8,7 +8,9 @@ import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.state.CopyRules;
+import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.store.IoThread;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -75,18 +77,31 @@ final class UnlockedParts {
      * Returns whether a changed part is in the state of an object that a unit has not locked.
      *
      * @param hasOwner whether a locked object has or owns the part, and so commits the change. The other one has then most
-     *     likely given it away, and waiting for its lock could deadlock a correct program. If it is busy, it counts as
-     *     not having the part; should it have it, it saves the change by itself, as after a journaled call
+     *     likely given it away, and waiting for its lock could deadlock a correct program. While a call on it runs, it
+     *     counts as not having the part; should it have it, it saves the change by itself, as after a journaled call
      */
     static boolean isIn(UnsavedState state, Object part, AtomicUnit unit, boolean hasOwner) {
         if (hasOwner) {
-            return !state.isClosed() && state.durable().betweenCalls(() -> state.has(part));
+            return !state.isClosed() && isInIdle(state, part, unit);
         }
         Object self = state.durable().object();
         if (self != null) {
             unit.lock(self, unit.site());
         }
         return state.has(part);
+    }
+
+    /** Waits for the store's background work, such as a checkpoint, but never for a call. */
+    private static boolean isInIdle(UnsavedState state, Object part, AtomicUnit unit) {
+        InstanceLock lock = state.durable().lock();
+        if (!unit.borrow(lock, IoThread.class::isInstance, state.durable())) {
+            return false;
+        }
+        try {
+            return !state.isClosed() && state.unmarked().read(() -> state.has(part));
+        } finally {
+            lock.unlock();
+        }
     }
 
     private Set<Object> changed() {

@@ -135,7 +135,6 @@ public final class DurableStore implements Viewed {
     public static DurableStore open(String name, Store store, Environment environment) {
         DurableStore opened = open(name, store, environment, null);
         environment.states().replaceNamed(name, DurableStore.class, opened);
-        opened.unclaimed.reportUnwoven(Thread.currentThread().getContextClassLoader());
         return opened;
     }
 

@@ -306,6 +306,7 @@ public final class Durables {
         DurableStore known = stores.get(name);
         if (known == null || known.store() != store) {
             known = DurableStore.open(name, store, environment);
+            known.unclaimed().reportUnwoven(loader);
             known.show();
             stores.put(name, known);
             settle(name, known, loader);

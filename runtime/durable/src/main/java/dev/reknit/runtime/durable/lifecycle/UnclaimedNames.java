@@ -44,7 +44,12 @@ final class UnclaimedNames {
         }
     }
 
-    /** Reports the stored classes that the application has, but whose objects it would construct empty. */
+    /**
+     * Reports the stored classes that the application has, but whose objects it would construct empty.
+     *
+     * @param loader that of the durable class which opens the store. The thread's context loader may see an unwoven copy
+     *     of the application
+     */
     void reportUnwoven(@Nullable ClassLoader loader) {
         Set<String> names;
         try {

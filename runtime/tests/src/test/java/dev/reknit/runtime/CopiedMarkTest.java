@@ -1,0 +1,54 @@
+package dev.reknit.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.time.SystemTime;
+import dev.reknit.testkit.RecordedEvents;
+import org.junit.jupiter.api.Test;
+
+/** A mark that reflection has copied decodes to random bits, which may name a keeper that once existed. */
+class CopiedMarkTest {
+    private static final long UNUSED_NUMBER_BIT = 1L << 34;
+
+    private static final class Part implements Marked {
+        private long mark;
+
+        @Override
+        public long reknit$mark() {
+            return mark;
+        }
+
+        @Override
+        public void reknit$mark(long mark) {
+            this.mark = mark;
+        }
+    }
+
+    @Test
+    void markWithANumberThatWasNeverGiven_isNotReportedAsOrphaned() {
+        Keeper keeper = new Keeper() {
+            @Override
+            protected void told(Marked object) {}
+        };
+        Part part = new Part();
+        assertThat(keeper.keep(part, 1)).isTrue();
+        keeper.retire();
+        long issued = part.mark;
+        Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
+        RecordedEvents events = new RecordedEvents();
+        environment.add(events);
+
+        try (Environment.Binding bound = environment.bind()) {
+            part.mark = issued ^ UNUSED_NUMBER_BIT;
+            Keeper.written(part);
+            assertThat(events.withCode(StoreCode.CHANGE_AFTER_COLLECTION)).isEmpty();
+
+            part.mark = issued;
+            Keeper.written(part);
+            assertThat(events.withCode(StoreCode.CHANGE_AFTER_COLLECTION)).hasSize(1);
+        }
+    }
+}
