@@ -42,7 +42,7 @@ final class Serializers {
         if (Enum.class.isAssignableFrom(type)) {
             return type.isEnum() ? new EnumSerializer(type) : of(type.getSuperclass());
         }
-        if (Saveable.class.isAssignableFrom(type) && !CapturableTypes.isLibrary(type)) {
+        if (Saveable.class.isAssignableFrom(type) && !CapturableTypes.isLibrary(GeneratedClasses.bean(type))) {
             Class<?> woven = GeneratedClasses.bean(type);
             return woven != type && Saveable.class.isAssignableFrom(woven)
                     ? new MadeSerializer(type, of(woven))
