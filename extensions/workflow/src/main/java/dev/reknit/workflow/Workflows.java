@@ -53,6 +53,8 @@ public final class Workflows {
      * sending. The timeout survives restarts, and a message that is sent after it has expired is left for the next call.
      *
      * @param type of the payload; a message of another type blocks the run
+     * @param timeout zero to take a message without waiting; negative for a deadline that has passed, so that only the
+     *     messages sent before it are received
      * @return the payload; empty after the timeout
      */
     public static <T> Optional<T> receive(String name, Class<T> type, Duration timeout) {

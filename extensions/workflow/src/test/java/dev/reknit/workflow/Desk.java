@@ -59,6 +59,23 @@ final class Desk {
         return received;
     }
 
+    @Workflow(name = "bids")
+    List<Integer> bids(@Key String key, Instant deadline) {
+        List<Integer> received = new ArrayList<>();
+        while (true) {
+            Optional<Integer> next = Workflows.receive("bid", int.class, Duration.between(Instant.now(), deadline));
+            if (next.isEmpty()) {
+                return received;
+            }
+            received.add(next.get());
+        }
+    }
+
+    @Workflow(name = "answer")
+    int answer(@Key String key, Duration timeout) {
+        return Workflows.receive("number", int.class, timeout).orElseThrow();
+    }
+
     @Workflow(name = "narrow", concurrency = 2)
     @Step
     Object narrow(@Key int key) throws Exception {

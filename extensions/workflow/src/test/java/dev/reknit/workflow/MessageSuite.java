@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.workflow.internal.RunReader.Activity;
 import dev.reknit.workflow.internal.RunReader.Summary;
+import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.testing.WorkflowCrashes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -127,6 +130,49 @@ public abstract class MessageSuite extends DeskFixture {
     }
 
     @Test
+    public void deadlineThatPassedInAnOutage_admitsOnlyTheMessagesBeforeIt() {
+        resume();
+        Workflows.start(() -> desk.bids("k", in(Duration.ofHours(1))));
+        parked("bids", "k");
+        outage(Duration.ZERO);
+        Workflows.send("bids", "k", "bid", 1);
+        Workflows.send("bids", "k", "bid", 2);
+        advance(Duration.ofHours(2));
+        Workflows.send("bids", "k", "bid", 3);
+        advance(Duration.ofHours(1));
+        resume();
+
+        assertThat(find("bids", "k").await(PATIENCE)).isEqualTo(List.of(1, 2));
+    }
+
+    @Test
+    public void storedMessage_isReceivedWithoutWaiting_althoughItsSendersClockWasAhead() {
+        Workflows.send("collect", "k", "number", 7);
+        Workflows.start(() -> desk.collect("k", 1));
+        RunStore.Message sent = store.inbox().next(store.find("collect", "k"), "number", Long.MAX_VALUE, Set.of());
+        long ahead = in(Duration.ofMinutes(10)).toEpochMilli();
+        store.inbox()
+                .send(new RunStore.Message(
+                        UUID.randomUUID(), "answer", "k", "number", ahead, sent.expires(), sent.payload()));
+
+        assertThat(desk.answer("k", Duration.ZERO)).isEqualTo(7);
+    }
+
+    @Test
+    public void retryOfARunThatFailedByItsTimeout_waitsAgain() {
+        resume();
+        WorkflowRun run = Workflows.start(() -> desk.answer("k", Desk.HOUR));
+        parked("answer", "k");
+        advance(Duration.ofHours(2));
+        assertThatThrownBy(() -> run.await(PATIENCE)).hasMessage("No value present");
+
+        assertThat(Workflows.send("answer", "k", "number", 7)).isEqualTo(Delivery.RUN_ENDED);
+        run.retry();
+
+        assertThat(run.await(PATIENCE)).isEqualTo(7);
+    }
+
+    @Test
     public void message_commitsWithItsSender() {
         resume();
         Ledger ledger = new Ledger();
@@ -172,6 +218,7 @@ public abstract class MessageSuite extends DeskFixture {
     public void badMessages_areRejected() {
         assertThatThrownBy(() -> Workflows.send("aprove", "k", "approval", ANN)).hasMessageContaining("No workflow");
         assertThatThrownBy(() -> Workflows.send("approve", "k", "", ANN)).hasMessageContaining("1 to 200");
+        assertThatThrownBy(() -> Workflows.send("approve", "k", "a\uD800", ANN)).hasMessageContaining("surrogates");
         assertThatThrownBy(() -> Workflows.send("approve", "k", "a", Stream.empty()))
                 .isInstanceOf(RuntimeException.class);
         assertThatThrownBy(() -> Workflows.receive("a", String.class, Duration.ZERO))

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.workflow.internal.FailureCodec;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
+import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -54,11 +56,21 @@ class RebuiltFailuresTest extends FolderFixture {
     }
 
     static final class Forgetful extends Exception {
-        final transient String text = String.valueOf(1);
+        final transient Object text = new StringBuilder("lost");
 
         @Override
         public String getMessage() {
-            return text;
+            return String.valueOf(text);
+        }
+    }
+
+    static final class Partial extends Exception {
+        final transient String user = String.valueOf(1);
+        final transient String password = String.valueOf(2);
+
+        @Override
+        public String getMessage() {
+            return "user " + user;
         }
     }
 
@@ -112,6 +124,26 @@ class RebuiltFailuresTest extends FolderFixture {
         Saved saved = (Saved) recorded(new Saved(new Desk.Approval("ann", 5)));
         assertThat(saved.approval).isEqualTo(new Desk.Approval("ann", 5));
         assertThat(saved.headers).containsKey("Retry-After");
+    }
+
+    @Test
+    void transientField_isRestoredOnlyIfTheMessageHasIt() throws Exception {
+        Partial seen = (Partial) recorded(new Partial());
+        assertThat(seen).hasMessage("user 1");
+        assertThat(seen.password).isNull();
+    }
+
+    @Test
+    void exceptionOfJackson_keepsItsClassAndMessage() throws Exception {
+        for (String json : List.of("{x", "{\"cents\": \"many\"}", "{\"other\": 1}")) {
+            IOException thrown =
+                    (IOException) catchThrowable(() -> new ObjectMapper().readValue(json, Desk.Approval.class));
+            assertThat(recorded(thrown)).hasSameClassAs(thrown).hasMessage(thrown.getMessage());
+            assertThat(recorded(new UncheckedIOException(thrown)))
+                    .isInstanceOf(UncheckedIOException.class)
+                    .cause()
+                    .hasMessage(thrown.getMessage());
+        }
     }
 
     @Test

@@ -20,6 +20,7 @@ final class BodyClock {
     private @Nullable Runnable leave;
     private int position;
     private long time;
+    private boolean replayed;
     private boolean recorded;
     private boolean read;
 
@@ -39,6 +40,7 @@ final class BodyClock {
     void enter(int at, long latest, boolean afterWait) {
         StoredRecord record = history.take(Kind.CLOCK, at);
         recorded = record != null || !history.isOver() || (legacy && !afterWait && history.isAtStoredEnd());
+        replayed = recorded;
         time = record != null ? record.time() : recorded ? latest : Math.max(latest, store.now());
         position = at;
         read = false;
@@ -66,5 +68,10 @@ final class BodyClock {
     /** Returns the time from which a wait counts, since the body may have computed its length from the clock. */
     long waitStart() {
         return read ? time : store.now();
+    }
+
+    /** Returns false if {@link #waitStart} is a time of an earlier execution. */
+    boolean isWaitStartNow() {
+        return !read || !replayed;
     }
 }

@@ -261,11 +261,15 @@ public final class Engines {
     }
 
     private static String checkedTopic(String name) {
-        if (name.isEmpty() || name.length() > MAX_TOPIC || name.chars().anyMatch(Character::isISOControl)) {
+        if (name.isEmpty() || name.length() > MAX_TOPIC || name.codePoints().anyMatch(Engines::isUnstorable)) {
             throw new IllegalArgumentException("The name of a message must have 1 to " + MAX_TOPIC
-                    + " characters, and no control characters. Pass data in the payload");
+                    + " characters, and no control characters or unpaired surrogates. Pass data in the payload");
         }
         return name;
+    }
+
+    private static boolean isUnstorable(int codePoint) {
+        return Character.isISOControl(codePoint) || Character.getType(codePoint) == Character.SURROGATE;
     }
 
     /** Implements {@link Workflows#isCancelled}. */

@@ -394,6 +394,10 @@ final class Execution {
         return Objects.requireNonNull(clock).waitStart();
     }
 
+    boolean isWaitStartNow() {
+        return Objects.requireNonNull(clock).isWaitStartNow();
+    }
+
     /** Notices a cancellation, and halts if the run has another owner. */
     void refresh() {
         cancelled = stored(this::findOwned)

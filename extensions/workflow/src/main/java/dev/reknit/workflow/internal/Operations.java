@@ -128,7 +128,7 @@ public final class Operations implements WorkflowsMXBean {
         reset(run, RunState.WAITING, store.now(), RETRY, records);
     }
 
-    /** Drops only the last step's failure: the body has handled any earlier one. */
+    /** Drops only a final failure of a step, or timeout of a wait: the body has handled any earlier one. */
     private int recordsBeforeFailure(StoredRun run) {
         List<StoredRecord> history = store.index().records(run);
         if (history.stream().anyMatch(each -> each.position() < 0)) {
@@ -140,7 +140,7 @@ public final class Operations implements WorkflowsMXBean {
         return body.stream()
                 .filter(each -> each.kind() != Kind.CLOCK && each.kind() != Kind.BLOCK)
                 .reduce((earlier, later) -> later)
-                .filter(last -> last.kind() == Kind.FAILURE)
+                .filter(last -> last.kind() == Kind.FAILURE || last.kind() == Kind.TIMEOUT)
                 .map(last -> (int) body.stream()
                         .takeWhile(each -> each.position() != last.position())
                         .count())

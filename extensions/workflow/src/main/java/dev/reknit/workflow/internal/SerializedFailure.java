@@ -13,6 +13,8 @@ import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
 import java.io.Serializable;
 import java.lang.invoke.SerializedLambda;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -35,7 +37,36 @@ final class SerializedFailure {
     private static final int MAX_DEPTH = 200;
     private static final Set<String> PLATFORM_MODULES = Set.of("java.base", "java.sql");
 
+    /** Jackson's exceptions hold one of these. Their {@code readObject} methods are empty. */
+    private static final Set<String> READ_NOTHING =
+            Set.of("com.fasterxml.jackson.core.io.ContentReference", "tools.jackson.core.io.ContentReference");
+
     private SerializedFailure() {}
+
+    /** The value of a transient field that is part of an exception's message. These follow the exception. */
+    private record MessagePart(Object owner, String field, String text) implements Serializable {
+        void restore() throws IllegalAccessException {
+            for (Field each : transientStrings(owner.getClass())) {
+                if (each.getName().equals(field) && each.get(owner) == null) {
+                    each.set(owner, text);
+                }
+            }
+        }
+    }
+
+    private static List<Field> transientStrings(Class<?> type) {
+        List<Field> fields = new ArrayList<>();
+        for (Class<?> each = type; each != null && !isPlatform(each); each = each.getSuperclass()) {
+            for (Field field : each.getDeclaredFields()) {
+                if (field.getType() == String.class
+                        && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == Modifier.TRANSIENT
+                        && field.trySetAccessible()) {
+                    fields.add(field);
+                }
+            }
+        }
+        return fields;
+    }
 
     /** Stands for a value in Reknit's encoding. */
     private record Encoded(byte[] bytes) implements Serializable {}
@@ -51,6 +82,7 @@ final class SerializedFailure {
             ByteArrayOutputStream stream = new ByteArrayOutputStream();
             Output output = new Output(stream, substitutes, values);
             output.writeObject(failure);
+            output.writeObject(output.messageParts.toArray());
             output.flush();
             if (stream.size() > MAX_BYTES) {
                 throw new IOException("it has more than " + MAX_BYTES + " bytes");
@@ -87,8 +119,13 @@ final class SerializedFailure {
                         descriptor(each.getKey(), each.getValue()),
                         descriptor(each.getKey(), now.getSerialVersionUID()));
             }
-            return (Throwable) new Input(stream.getBytes(StandardCharsets.ISO_8859_1), values).readObject();
-        } catch (ClassNotFoundException | LinkageError | RuntimeException unreadable) {
+            Input input = new Input(stream.getBytes(StandardCharsets.ISO_8859_1), values);
+            Throwable failure = (Throwable) input.readObject();
+            for (Object each : (Object[]) input.readObject()) {
+                ((MessagePart) each).restore();
+            }
+            return failure;
+        } catch (ReflectiveOperationException | LinkageError | RuntimeException unreadable) {
             throw new IOException(unreadable.toString(), unreadable);
         }
     }
@@ -105,6 +142,9 @@ final class SerializedFailure {
 
     private static boolean isAllowed(Class<?> type) {
         if (type.isArray() || type.isPrimitive() || type.isEnum() || Throwable.class.isAssignableFrom(type)) {
+            return true;
+        }
+        if (READ_NOTHING.contains(type.getName())) {
             return true;
         }
         if (Proxy.class.isAssignableFrom(type) || type == SerializedLambda.class) {
@@ -126,6 +166,8 @@ final class SerializedFailure {
 
     private static final class Output extends ObjectOutputStream {
         final List<ObjectStreamClass> unversioned = new ArrayList<>();
+        final List<MessagePart> messageParts = new ArrayList<>();
+        private final List<String> messages = new ArrayList<>();
         private final Map<Throwable, Throwable> substitutes;
         private final Values values;
 
@@ -141,6 +183,7 @@ final class SerializedFailure {
             if (!type.isArray()
                     && !isPlatform(type)
                     && type != Encoded.class
+                    && type != MessagePart.class
                     && Stream.of(type.getDeclaredFields())
                             .noneMatch(each -> each.getName().equals("serialVersionUID"))) {
                 unversioned.add(ObjectStreamClass.lookupAny(type));
@@ -153,15 +196,32 @@ final class SerializedFailure {
                 return withFixedMessage((NullPointerException) value);
             }
             if (value instanceof Throwable failure) {
-                return substitutes.getOrDefault(failure, failure);
+                Throwable written = substitutes.getOrDefault(failure, failure);
+                messages.add(Objects.toString(written.getMessage(), ""));
+                return withMessageParts(written);
             }
             if (value instanceof Serializable && isAllowed(value.getClass())) {
-                return value;
+                return withMessageParts(value);
             }
             try {
                 return new Encoded(values.encode(value));
             } catch (RuntimeException unsaveable) {
                 throw new IOException("it holds a " + value.getClass().getName(), unsaveable);
+            }
+        }
+
+        /** Other transient fields may hold secrets, but the message is recorded anyway. */
+        private Object withMessageParts(Object owner) throws IOException {
+            try {
+                for (Field each : transientStrings(owner.getClass())) {
+                    if (each.get(owner) instanceof String text
+                            && messages.stream().anyMatch(message -> message.contains(text))) {
+                        messageParts.add(new MessagePart(owner, each.getName(), text));
+                    }
+                }
+                return owner;
+            } catch (IllegalAccessException closed) {
+                throw new IOException(closed);
             }
         }
 

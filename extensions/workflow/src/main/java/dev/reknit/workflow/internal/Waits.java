@@ -47,7 +47,10 @@ final class Waits {
     }
 
     <T> Optional<T> receive(String topic, Class<T> type, Duration timeout) {
-        long millis = millis(timeout);
+        // A deadline that has passed still decides which messages were in time.
+        long millis = timeout.isNegative()
+                ? Math.max(TimeUnit.MILLISECONDS.convert(timeout), -Execution.FOREVER_MILLIS)
+                : millis(timeout);
         String name = StoredRun.RECEIVING + topic;
         int position = execution.nextPosition();
         long due = execution.waitStart() + millis;
@@ -59,7 +62,9 @@ final class Waits {
         }
         Values values = workflow.valuesOf(type);
         if (record == null) {
-            Message message = awaitMessage(position, topic, due, begun);
+            // Any stored message is in time for a wait that begins now, even if its sender's clock was ahead.
+            boolean beginsNow = !begun && millis >= 0 && execution.isWaitStartNow();
+            Message message = awaitMessage(position, topic, due, begun, beginsNow);
             byte[] payload = message == null ? new byte[0] : withId(message);
             record = execution.record(position, message == null ? Kind.TIMEOUT : Kind.MESSAGE, name, 0, null, payload);
             if (message != null) {
@@ -101,13 +106,13 @@ final class Waits {
     }
 
     /** Returns the next message, or null after the timeout. Halts instead of waiting if that is safe. */
-    private @Nullable Message awaitMessage(int position, String topic, long due, boolean begun) {
+    private @Nullable Message awaitMessage(int position, String topic, long due, boolean begun, boolean beginsNow) {
         execution.checkLive();
         String name = StoredRun.RECEIVING + topic;
         for (boolean recorded = begun; ; recorded = true) {
             execution.checkCancel();
             boolean expired = execution.now() >= due; // Before the read, so that no message in time is missed.
-            Message message = next(topic, due);
+            Message message = next(topic, beginsNow && !recorded ? Long.MAX_VALUE : due);
             if (message != null || expired) {
                 return message;
             }
@@ -121,10 +126,10 @@ final class Waits {
         }
     }
 
-    private @Nullable Message next(String topic, long due) {
+    private @Nullable Message next(String topic, long sentBy) {
         RunStore store = execution.engine.store;
         return execution
-                .stored(() -> Optional.ofNullable(store.inbox().next(execution.run, topic, due, received)))
+                .stored(() -> Optional.ofNullable(store.inbox().next(execution.run, topic, sentBy, received)))
                 .orElse(null);
     }
 
