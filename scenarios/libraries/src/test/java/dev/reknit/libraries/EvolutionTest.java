@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Two releases take turns on one store. Each lacks classes, fields and constants of the other. */
 @Tag("integration")
@@ -15,8 +15,12 @@ class EvolutionTest {
     @TempDir
     Path folder;
 
+    static List<Program.Way> ways() {
+        return Boolean.getBoolean("reknit.slow") ? List.of(Program.Way.values()) : List.of(Program.Way.BUILD);
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("ways")
     void upgradeRollbackAndUpgrade_loseNothing(Program.Way way) throws Exception {
         Program first = new Program(way, folder, "release1");
         Program second = new Program(way, folder, "release2");

@@ -25,11 +25,19 @@ class LibraryStateTest {
         boolean hasNewer = Files.exists(Path.of(newer, "bin", "java"));
 
         assertThat(program.problems()).allMatch(each -> each.contains("inherits com.acme.Holdings.change"));
-        assertThat(program.run("Libraries", "0", "3", "kill")).containsExactly("checked 3");
-        assertThat(program.run("Libraries", "3", "6", "exit")).containsExactly("checked 6");
-        assertThat(program.runOn(hasNewer ? newer : System.getProperty("java.home"), "Libraries", "6", "8", "more"))
+        // By default, the agent takes one step before a kill and one after it.
+        boolean full = way == Program.Way.BUILD || Boolean.getBoolean("reknit.slow");
+        if (full) {
+            assertThat(program.run("Libraries", "0", "3", "kill")).containsExactly("checked 3");
+            assertThat(program.run("Libraries", "3", "6", "exit")).containsExactly("checked 6");
+        } else {
+            assertThat(program.run("Libraries", "0", "1", "kill")).containsExactly("checked 1");
+        }
+        String from = full ? "6" : "1";
+        String to = full ? "8" : "2";
+        assertThat(program.runOn(hasNewer ? newer : System.getProperty("java.home"), "Libraries", from, to, "more"))
                 .containsExactly(
-                        "checked 8",
+                        "checked " + to,
                         "an unused library object is written 0 times",
                         "a view of a library's internals is rejected",
                         "an undeclared library class is rejected",

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster generates strong UUIDs as soon as all of its members can, and never goes back. */
+@Tag("integration")
 @EnabledOnOs(OS.LINUX)
 class ClusterUuidsTest {
     /** Names a class path with the jars of release 3702339 and its {@code woven.jar}. */

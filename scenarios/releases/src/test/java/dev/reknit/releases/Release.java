@@ -28,6 +28,10 @@ record Release(Path folder) {
         return all().stream().filter(each -> !each.toString().equals("3702339")).toList();
     }
 
+    static List<Release> recent() throws IOException, URISyntaxException {
+        return Boolean.getBoolean("reknit.slow") ? all() : sinceFormat4();
+    }
+
     Path wovenJar() {
         return folder.resolve("woven.jar");
     }

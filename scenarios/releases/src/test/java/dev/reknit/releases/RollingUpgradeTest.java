@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills and replaces one member of an earlier release after the other, while the other two take calls. The property names
  * the class path of 3702339 or a733de17.
  */
+@Tag("integration")
 @EnabledOnOs(OS.LINUX)
 @EnabledIfSystemProperty(named = "releasedClassPath", matches = ".+")
 class RollingUpgradeTest {

@@ -24,7 +24,7 @@ class StoredDataTest {
         recoverStore(release, Release.THIS_BUILD);
     }
 
-    @EachRelease
+    @RecentReleases
     void store_isRecoveredByClassesOfTheRelease(Release release) throws IOException {
         recoverStore(release, release.wovenClasses());
     }
@@ -48,7 +48,7 @@ class StoredDataTest {
         }
     }
 
-    @EachRelease
+    @RecentReleases
     void backupsOfAStore_areRestoredAndContinued(Release release) throws IOException {
         release.unpack("backups", folder);
         String restore = "reknit restore backups --key-variable KEYS --to reknit-store --replace";
@@ -71,7 +71,7 @@ class StoredDataTest {
         }
     }
 
-    @EachRelease
+    @RecentReleases
     void backupsOfAFolder_areRestoredAndContinued(Release release) throws IOException {
         release.unpack("backups", folder);
         Path files = folder.resolve("files");
@@ -91,7 +91,7 @@ class StoredDataTest {
         }
     }
 
-    @EachRelease
+    @RecentReleases
     void site_isTakenOver(Release release) throws IOException {
         release.unpack("site", folder);
         Freeze.delete(folder.resolve("reknit-store"));
@@ -101,7 +101,7 @@ class StoredDataTest {
         }
     }
 
-    @EachRelease
+    @RecentReleases
     void primary_resumesShippingToItsStandby(Release release) throws IOException {
         release.unpack("site", folder);
         String written;
@@ -114,7 +114,7 @@ class StoredDataTest {
         }
     }
 
-    @EachRelease
+    @RecentReleases
     void quorum_keepsItsValuesAndTokens(Release release) throws IOException {
         release.unpack("quorum", folder);
         checkQuorum(Setup.FOLDER_MEMBERS, release.expected("quorum-token"));
@@ -149,7 +149,7 @@ class StoredDataTest {
         assertThat(folder.resolve("reknit-store")).isDirectoryNotContaining("glob:**.aside");
     }
 
-    @EachRelease
+    @RecentReleases
     void clusterMember_isRecoveredIntoAStore(Release release) throws IOException {
         release.unpack("cluster", folder);
         try (Application application = start("store.default.folder=recovered", Setup.LOCKS)) {

@@ -12,8 +12,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Against maps by identity, with objects that bear marks and others. */
+@Timeout(300)
 class ObjectTableTest {
     private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 20_000 : 500;
 
@@ -149,7 +151,7 @@ class ObjectTableTest {
     }
 
     private static void untilCollected(WeakReference<Object> object) {
-        for (int i = 0; i < 100 && object.get() != null; i++) {
+        while (!object.refersTo(null) && !Thread.interrupted()) {
             System.gc();
         }
         assertThat(object.get()).isNull();

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class BreakerGroupTest {
     private static final long DELAY = TimeUnit.SECONDS.toNanos(5);
@@ -133,16 +134,18 @@ class BreakerGroupTest {
     }
 
     @Test
+    @Timeout(60)
     void byInstance_toldApartByIdentityAndGoesWithTheObject() {
         BreakerGroup instances =
                 BreakerGroup.byInstance("m()", OPENS_AT_ONCE, (breaker, from, to, reason) -> {}, clock);
         String kept = new String("same");
         assertThat(instances.of(kept, null)).isNotSameAs(instances.of(new String("same"), null));
         WeakReference<Object> lost = lose(instances);
-        for (int i = 0; i < 100 && (lost.get() != null || instances.all().size() > 1); i++) {
+        while ((!lost.refersTo(null) || instances.all().size() > 1) && !Thread.interrupted()) {
             System.gc();
         }
         assertThat(lost.get()).isNull();
+        assertThat(instances.all()).hasSize(1);
         assertThat(instances.of(kept, null)).isSameAs(instances.all().get(0));
     }
 

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class FrameTableTest {
     private static final long RUNNING = 7L << 2 | Frame.WATCHED;
@@ -62,10 +63,11 @@ class FrameTableTest {
     }
 
     @Test
+    @Timeout(60)
     void threadOfAFrame_canBeCollected() throws Exception {
         var gone = new WeakReference<>(new Thread("gone"));
         call(Objects.requireNonNull(gone.get()));
-        for (int i = 0; i < 100 && gone.get() != null; i++) {
+        while (!gone.refersTo(null) && !Thread.interrupted()) {
             System.gc();
         }
         assertThat(gone.get()).isNull();

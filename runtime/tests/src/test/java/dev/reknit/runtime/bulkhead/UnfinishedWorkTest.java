@@ -113,7 +113,7 @@ class UnfinishedWorkTest {
         assertThat(isAdmitted(guarded)).isFalse();
         executor.clear();
         boolean admitted = false;
-        for (int i = 0; i < 100 && !admitted; i++) {
+        while (!admitted && !Thread.interrupted()) {
             System.gc();
             admitted = isAdmitted(guarded);
         }

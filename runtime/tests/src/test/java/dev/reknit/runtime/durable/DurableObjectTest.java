@@ -207,12 +207,12 @@ class DurableObjectTest {
         try (World world = new World(disk)) {
             String then = useAndDrop();
             Stock again = null;
-            for (int i = 0; again == null; i++) {
+            while (again == null) {
                 System.gc();
                 try {
                     again = new Stock("main");
                 } catch (IllegalStateException alive) {
-                    assertThat(i).as("collections").isLessThan(100);
+                    assertThat(Thread.interrupted()).as("timed out: %s", alive).isFalse();
                 }
             }
             assertThat(again).hasToString(then);
