@@ -11,6 +11,7 @@ import java.time.Duration;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The contract of a store, for stores in a database. */
 class JdbcStoreContractTest {
@@ -89,6 +90,7 @@ class JdbcStoreContractTest {
     }
 
     @Nested
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true", disabledReason = "repeats PlainLog")
     class EncryptedLog extends Log {
         EncryptedLog() {
             super(TestDatabase.inMemory(), ENCRYPTED_AND_COMPRESSED);
