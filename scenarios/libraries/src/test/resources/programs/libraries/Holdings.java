@@ -106,6 +106,8 @@ class Holdings {
     private final MultiValuedMap<String, Integer> valued = new ArrayListValuedHashMap<>();
     private final Recent recent = new Recent();
     private final org.shelves.Tally tally = new org.shelves.Tally();
+    private final org.shelves.Probing probing = new org.shelves.Probing();
+    private Object zone;
 
     private final RoaringBitmap bits = new RoaringBitmap();
     private final ObjectNode json = JsonNodeFactory.instance.objectNode();
@@ -176,6 +178,9 @@ class Holdings {
         recent.add(text);
         recent.added++;
         tally.add(i);
+        probing.add(month);
+        probing.add(new StringBuilder(text));
+        zone = new org.shelves.zones.FixedZone();
 
         bits.add(i * 50_000);
         if (lastNode != null) {
@@ -238,6 +243,8 @@ class Holdings {
         all.put("valued", new TreeMap<>(valued.asMap()));
         all.put("recent", recent + " " + recent.added);
         all.put("tally", tally);
+        all.put("probing", probing.size() + " " + probing.stream().allMatch(probing::contains));
+        all.put("zone", zone instanceof org.shelves.Zone);
         all.put("bits", bits);
         all.put("json", json + " " + json.findValues("long").stream().allMatch(JsonNode::isLong));
         all.put("message", new TreeMap<>(message.getFieldsMap()));

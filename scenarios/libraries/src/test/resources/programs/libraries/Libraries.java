@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.shelves.Session;
 import org.shelves.Watched;
 
 @Checkpointed
@@ -90,6 +91,24 @@ public class Libraries extends Holdings {
         }
     }
 
+    /** Refers to resources, whose infrastructure a rollback must not reach. */
+    static class Service {
+        private final Session.Lazy lazy;
+        private final Session session;
+
+        Service(Session.Lazy lazy, Session session) {
+            this.lazy = lazy;
+            this.session = session;
+        }
+
+        @Checkpointed
+        void work() {
+            lazy.load();
+            session.count();
+            throw new ArithmeticException();
+        }
+    }
+
     /** The arguments are the first step, the end of the steps, and how to finish. */
     public static void main(String[] arguments) {
         int from = Integer.parseInt(arguments[0]);
@@ -131,7 +150,12 @@ public class Libraries extends Holdings {
         System.out.println("an unused library object is written " + Watched.writes + " times");
         reject("a view of a library's internals", indexed.keySet(), "view");
         reject("an undeclared library class", new com.fasterxml.jackson.core.Version(1, 2, 3, "", "", ""), "declare");
+        reject("a replaced object", new org.shelves.Replaced(), "collection of the JDK");
         reject("a sentinel", new Object(), "java.lang.Object");
+        Session loading = new Session();
+        Session counting = new Session();
+        fail(new Service(loading.lazy(), counting)::work);
+        System.out.println(loading + "; " + counting);
     }
 
     private void reject(String what, Object value, String reason) {

@@ -29,6 +29,11 @@ class Rejected {
         private com.acme.model.Address address;
     }
 
+    @Checkpointed
+    static class Observing {
+        private org.shelves.Observed observed;
+    }
+
     interface Gateway {
         void charge(int cents);
     }

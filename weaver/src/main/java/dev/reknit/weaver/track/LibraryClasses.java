@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.check.LibraryTransients;
 import dev.reknit.weaver.check.State;
 import dev.reknit.weaver.check.StateTypes;
 import dev.reknit.weaver.model.Application;
@@ -75,7 +76,7 @@ final class LibraryClasses {
         return !needsWeaving(type);
     }
 
-    /** Only woven code honours Reknit's annotations, and runs the initializer of a transient lock or logger. */
+    /** Only woven code honours Reknit's annotations, and treats transient fields as those of the application. */
     private boolean needsWeaving(ClassModel type) {
         byte[] classFile =
                 scope.covers(type.name()) && !SerialForms.isDefined(type, index) ? index.read(type.name()) : null;
@@ -88,7 +89,9 @@ final class LibraryClasses {
                 return true;
             }
         }
-        return new RawClassFile(classFile).hasTextBeginning(Marks.PACKAGE);
+        return new RawClassFile(classFile).hasTextBeginning(Marks.PACKAGE)
+                || LibraryTransients.needInitializers(type, index)
+                || LibraryTransients.areDerived(type, index);
     }
 
     /** Removes the superclasses that no woven class of the state needs. */

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.encoding.StateCodec;
+import dev.reknit.weaver.check.LibraryTransients;
 import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
@@ -22,8 +23,14 @@ import net.bytebuddy.jar.asm.Opcodes;
  *
  * @param passed whether a class that may be woven was let pass, by its internal name
  * @param unreachable whether a class is neither a library's nor within the reach of this weaver
+ * @param library whether a class is a library's, and redo records have to restore it
  */
-record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Predicate<String> unreachable) {
+record Outdated(
+        ClassIndex index,
+        ClassModel type,
+        Predicate<String> passed,
+        Predicate<String> unreachable,
+        Predicate<String> library) {
     private static final int NOT_MADE_SO =
             Opcodes.ACC_INTERFACE | Opcodes.ACC_ABSTRACT | Opcodes.ACC_ENUM | Opcodes.ACC_RECORD;
 
@@ -40,10 +47,17 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
                 if (part != null && isUnsaved(part)) {
                     found.add(failure("has state of type " + each + ", which was " + whatWasDone(part)));
                 } else if (part != null && isOutOfReach(part)) {
+                    // It works if the field holds null or a woven subclass, or if a later module provides a codec.
+                    found.add(
+                            new Failure(
+                                    Severity.WARNING,
+                                    "has state of type " + each
+                                            + ", which is in the application's packages, but excluded from weaving or in another module, so a call that stores one throws; weave it together with this class, make it a record, provide a StateCodec for it, or mark the field @Ephemeral"));
+                } else if (part != null && losesTransients(part)) {
                     found.add(
                             failure(
                                     "has state of type " + each
-                                            + ", which is in the application's packages, but excluded from weaving or in another module; weave it together with this class, make it a record, provide a StateCodec for it, or mark the field @Ephemeral"));
+                                            + ", whose transient fields recovery would neither restore nor initialize; provide a StateCodec for it, or mark the field @Ephemeral"));
                 }
             }
             return found;
@@ -71,6 +85,13 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
                 && Application.of(type.name()).has(part.name())
                 && unreachable.test(part.name())
                 && index.annotation(part, "Ldev/reknit/Checkpointed;").isEmpty()
+                && index.services(StateCodec.class.getName()).isEmpty()
+                && !mayHoldBeans();
+    }
+
+    private boolean losesTransients(ClassModel part) {
+        return library.test(part.name())
+                && LibraryTransients.needInitializers(part, index)
                 && index.services(StateCodec.class.getName()).isEmpty()
                 && !mayHoldBeans();
     }

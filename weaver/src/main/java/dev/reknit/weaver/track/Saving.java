@@ -108,7 +108,12 @@ final class Saving {
         if (logsEffects) {
             methods.removeIf(Roots::isJournaledWithoutArguments);
         }
-        return new Outdated(index, type, passed, unreachable)
+        return new Outdated(
+                        index,
+                        type,
+                        passed,
+                        unreachable,
+                        each -> logsEffects && types.libraries().contains(each))
                 .find(known != null && known.classes() != null, AllowedClasses.of(type, methods, index, subtypes));
     }
 

@@ -75,11 +75,19 @@ final class FormWriter {
         Object replaced = replace(object);
         if (replaced == object) {
             writer.object(object, () -> object);
+        } else if (types != null && isOtherCollection(replaced)) {
+            throw new IOException("it would be recovered as a collection of the JDK, which its field may not accept");
         } else {
             writer.value(replaced, () -> replace(object), false);
         }
         writer.references.add(0, writer.bytes.toString(StandardCharsets.ISO_8859_1));
         return writer.references;
+    }
+
+    /** A JDK collection has no method that turns it back into the library's class. */
+    private static boolean isOtherCollection(@Nullable Object replacement) {
+        return (replacement instanceof Collection<?> || replacement instanceof Map<?, ?>)
+                && StateTypes.isPlatform(replacement.getClass());
     }
 
     private static @Nullable Object replace(@Nullable Object object) throws IOException {

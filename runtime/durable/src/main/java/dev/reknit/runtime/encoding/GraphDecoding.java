@@ -6,9 +6,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +37,7 @@ public final class GraphDecoding {
     private final List<CopiedComponent> copies = new ArrayList<>(0);
     private final StateReader reader = new StateReader(this);
     private final DeferredContents late = new DeferredContents(this, stored);
+    private final LibraryTables libraryTables = new LibraryTables();
     private final FixedParts fixed = new FixedParts(this);
     private final AssignedFinals assigned = new AssignedFinals(this);
 
@@ -147,7 +148,7 @@ public final class GraphDecoding {
                 .forEach(level -> level.fields().forEach(each -> names.put(each, level.name() + '.' + each.name())));
         Map<String, @Nullable Object> values = new HashMap<>();
         prepare(live);
-slots.objects[slot] = live;
+        slots.objects[slot] = live;
         settled.set(slot);
         notifies = false;
         Object unused = ApplicationCode.run(() -> {
@@ -167,12 +168,15 @@ slots.objects[slot] = live;
     }
 
     private void prepare(Object durable) {
-types.admit(stored.classes());
-for (StoredClass each : stored.classes()) {
-if (each.descriptor.name().equals(ConstructorValues.NAME)) { constructed = ConstructorValues.of(durable); }
-}}
+        types.admit(stored.classes());
+        for (StoredClass each : stored.classes()) {
+            if (each.descriptor.name().equals(ConstructorValues.NAME)) {
+                constructed = ConstructorValues.of(durable);
+            }
+        }
+    }
 
-/** The arguments of a call, which stand before the objects that they refer to. */
+    /** The arguments of a call, which stand before the objects that they refer to. */
     @Nullable
     Object[] arguments(
             byte[] bytes, int from, int to, StoredClass call, List<Shape.Field> today, Map<Integer, Object> there) {
@@ -194,6 +198,7 @@ if (each.descriptor.name().equals(ConstructorValues.NAME)) { constructed = Const
         withoutEager = -1;
         depth = 0;
         late.clear();
+        libraryTables.clear();
         reader.reset();
         return (@Nullable Object[]) ApplicationCode.run(() -> {
             StateReader.Place place = reader.leave();
@@ -494,6 +499,7 @@ if (each.descriptor.name().equals(ConstructorValues.NAME)) { constructed = Const
         drain();
         late.fillAll();
         late.settle(given, collapsed::add);
+        converted |= libraryTables.rehash(collapsed::add);
         copies.forEach(CopiedComponent::complete);
         copies.clear();
         eager.forEachBroken(given, collapsed::add);
@@ -568,6 +574,9 @@ if (each.descriptor.name().equals(ConstructorValues.NAME)) { constructed = Const
             serializer.reload(made, reader);
         } else {
             serializer.load(made, reader);
+        }
+        if (serializer instanceof FieldsSerializer) {
+            libraryTables.add(made);
         }
         lenient = true;
         reader.keepUnknown(made);

@@ -102,6 +102,10 @@ final class Capture implements Codec.References {
     @SuppressWarnings("unchecked")
     private <T, S> void save(Codec<T, S> codec, Found found) {
         T object = (T) found.object();
+        boolean isTransient = codec instanceof FieldsCodec fields && fields.isTransient();
+        if (isTransient && Libraries.isResource(object)) {
+            return;
+        }
         S contents;
         try {
             contents = codec.read(object);
@@ -123,7 +127,7 @@ final class Capture implements Codec.References {
             largest = found.place();
         }
         place = found.place();
-        optional = found.optional() || (codec instanceof FieldsCodec fields && fields.isTransient());
+        optional = found.optional() || isTransient;
         codec.references(contents, this);
     }
 
@@ -164,7 +168,7 @@ final class Capture implements Codec.References {
         if (layout.isShared() || (durable && !(target instanceof Tracked) && Host.isComponent(target))) {
             return;
         }
-        if (optional && (layout.refusal() != null || isEntrySet(target))) {
+        if (optional && (layout.refusal() != null || isEntrySet(target) || Libraries.isResource(target))) {
             return;
         }
         if (seen.add(target)) {

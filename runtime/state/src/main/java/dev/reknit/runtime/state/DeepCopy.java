@@ -300,7 +300,9 @@ final class DeepCopy {
             boolean isTransient = Modifier.isTransient(each.getModifiers());
             boolean isInherited =
                     hasContents && !Layout.source(each.getDeclaringClass()).equals(application);
-            if ((isLibrary || !isTransient) && !isInherited) {
+            boolean isResource =
+                    object instanceof AutoCloseable || AutoCloseable.class.isAssignableFrom(each.getType());
+            if ((!isTransient || (isLibrary && !isResource)) && !isInherited) {
                 Object value = object == root && rootFields != null
                         ? rootFields.get(each.getDeclaringClass().getName() + '.' + each.getName())
                         : each.get(object);

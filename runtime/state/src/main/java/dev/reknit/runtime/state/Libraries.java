@@ -133,6 +133,16 @@ final class Libraries {
                                 || each.getName().equals("writeReplace"));
     }
 
+    /**
+     * Returns whether an object is a library's session, client or pool. Its transient fields lead to infrastructure that
+     * other threads share.
+     */
+    static boolean isResource(Object object) {
+        return object instanceof AutoCloseable
+                && !(object instanceof Collection<?> || object instanceof Map<?, ?>)
+                && isLibrary(object.getClass());
+    }
+
     /** Barriers see every use of a library object that is a known part, so a call need not copy it when it begins. */
     static boolean isCopiedOnUse(Object object, @Nullable CommitListener owner) {
         if (owner == null || !hasLibraryState(object.getClass())) {

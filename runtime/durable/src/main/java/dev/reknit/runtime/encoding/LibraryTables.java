@@ -1,0 +1,70 @@
+package dev.reknit.runtime.encoding;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Rehashes the library maps and sets that were recovered field by field. Their tables have the order of the process that
+ * saved them, in which enum constants and objects without a {@code hashCode} method had other hash codes.
+ */
+final class LibraryTables {
+    private final List<Object> recovered = new ArrayList<>(0);
+
+    /** Registers a recovered object, if it is a map or a set. */
+    void add(Object object) {
+        if (object instanceof Map<?, ?> || object instanceof Set<?>) {
+            recovered.add(object);
+        }
+    }
+
+    void clear() {
+        recovered.clear();
+    }
+
+    /**
+     * Refills the tables that do not find their keys, and returns whether there were any.
+     *
+     * @param broken receives the class names of those that still do not, since they are unmodifiable
+     */
+    boolean rehash(Consumer<String> broken) {
+        List<Object> stale =
+                recovered.stream().filter(each -> !findsItsKeys(each)).toList();
+        recovered.clear();
+        stale.forEach(LibraryTables::refill);
+        stale.stream()
+                .filter(each -> !findsItsKeys(each))
+                .forEach(each -> broken.accept(each.getClass().getName()));
+        return !stale.isEmpty();
+    }
+
+    private static boolean findsItsKeys(Object table) {
+        try {
+            Set<?> keys = table instanceof Map<?, ?> map ? map.keySet() : (Set<?>) table;
+            return new ArrayList<>(keys).stream().allMatch(keys::contains);
+        } catch (RuntimeException unreadable) {
+            return true; // An earlier version may have dropped its contents. The rest of the state must still open.
+        }
+    }
+
+    @SuppressWarnings("unchecked") // The table gets its own entries back.
+    private static void refill(Object table) {
+        List<Runnable> insertions = new ArrayList<>();
+        try {
+            if (table instanceof Map<?, ?>) {
+                Map<Object, Object> map = (Map<Object, Object>) table;
+                map.forEach((key, value) -> insertions.add(() -> map.put(key, value)));
+                map.clear();
+            } else {
+                Set<Object> set = (Set<Object>) table;
+                set.forEach(each -> insertions.add(() -> set.add(each)));
+                set.clear();
+            }
+        } catch (UnsupportedOperationException unmodifiable) {
+            return; // It may be a view of a table that is refilled.
+        }
+        insertions.forEach(Runnable::run);
+    }
+}

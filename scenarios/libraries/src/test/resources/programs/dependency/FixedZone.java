@@ -1,0 +1,5 @@
+package org.shelves.zones;
+
+public class FixedZone extends org.shelves.Zone {
+    private final int offset = 2;
+}
