@@ -41,18 +41,30 @@ class LibraryStateTest {
                         "an unused library object is written 0 times",
                         "a view of a library's internals is rejected",
                         "an undeclared library class is rejected",
-                        "a sentinel is rejected");
+                        "a replaced object is rejected",
+                        "a sentinel is rejected",
+                        "1 loads, 0 counted; 0 loads, 1 counted");
+    }
+
+    @Test
+    void transientHelpersOfLibraries_areInitializedUnderTheAgent() throws Exception {
+        Program program = new Program(Program.Way.AGENT, folder, "transients", "dependency");
+
+        assertThat(program.run("Transients")).containsExactly("1 true");
+        assertThat(program.run("Transients")).containsExactly("2 false");
     }
 
     @Test
     void typesAndMethodsThatCannotWork_failTheBuildWithTheRemedy() throws Exception {
-        List<String> errors = new Program(Program.Way.BUILD, folder, "rejected", "dependency")
-                .problems().stream().filter(each -> each.startsWith("ERROR")).toList();
+        List<String> problems = new Program(Program.Way.BUILD, folder, "rejected", "dependency").problems();
+        List<String> errors =
+                problems.stream().filter(each -> each.startsWith("ERROR")).toList();
 
         assertThat(errors).hasSize(7);
-        assertThat(errors)
-                .anySatisfy(
-                        each -> assertThat(each).contains("com.acme.model.Address", "another module", "StateCodec"));
+        assertThat(errors).anySatisfy(each -> assertThat(each).contains("org.shelves.Observed", "transient fields"));
+        assertThat(problems)
+                .anySatisfy(each ->
+                        assertThat(each).contains("WARNING", "com.acme.model.Address", "another module", "StateCodec"));
         assertThat(errors).anySatisfy(each -> assertThat(each).contains("Cached.prices", "is a cache", "@Ephemeral"));
         assertThat(errors)
                 .anySatisfy(each -> assertThat(each).contains("Threads.workers", "java.lang.Thread", "@Ephemeral"));

@@ -207,8 +207,13 @@ public final class StateTypes {
                 && (LibraryTypes.isKnown(type)
                         || byName.values().stream()
                                 .anyMatch(each -> each.isAssignableFrom(type)
-                                        || (CapturableTypes.isLibrary(each)
-                                                && each.getPackageName().equals(type.getPackageName()))));
+                                        || (CapturableTypes.isLibrary(each) && hasLevelBeside(type, each))));
+    }
+
+    /** Returns whether a class, or one of its superclasses, is in the package of another class. */
+    private static boolean hasLevelBeside(Class<?> type, Class<?> other) {
+        return FieldsSerializer.levels(type).stream()
+                .anyMatch(each -> each.getPackageName().equals(other.getPackageName()));
     }
 
     /** Returns whether the serialized form of a library object may name a class, such as its proxy or a type of keys. */
@@ -217,8 +222,7 @@ public final class StateTypes {
             return isAllowedInForm(type.getComponentType(), host);
         }
         return isPlatform(type)
-                || FieldsSerializer.levels(host).stream()
-                        .anyMatch(each -> each.getPackageName().equals(type.getPackageName()))
+                || hasLevelBeside(host, type)
                 || named(type.getName()) == type
                 || isAllowedLibrary(type);
     }
