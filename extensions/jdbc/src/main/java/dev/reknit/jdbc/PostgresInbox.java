@@ -62,6 +62,7 @@ final class PostgresInbox implements RunStore.Inbox {
 
     @Override
     public Delivery send(Message message) {
+        PostgresRunStore.checkKey(message.name(), message.key());
         createTable();
         StepRows.Sealed payload = payloads.seal(message.name(), message.id(), StepRows.MESSAGE, message.payload());
         return transactions.isActive()

@@ -90,6 +90,7 @@ final class PostgresRunStore implements RunStore {
 
     @Override
     public StoredRun begin(StoredRun run, StoredRecord start) {
+        checkKey(run.name(), run.key());
         boolean owned = run.state() == RunState.RUNNING;
         long ticket = tickets.incrementAndGet();
         String sql = "with r as (insert into reknit_run select id, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, false, '', ?, ?"
@@ -281,7 +282,16 @@ final class PostgresRunStore implements RunStore {
 
     @Override
     public @Nullable StoredRun find(String name, String key) {
+        checkKey(name, key);
         return first(call("read a run", (connection, again) -> select(connection, name, key)));
+    }
+
+    /** PostgreSQL rejects a NUL. Its driver turns an unpaired surrogate into a question mark, which merges keys. */
+    static void checkKey(String workflow, String key) {
+        if (key.codePoints().anyMatch(each -> each == 0 || Character.getType(each) == Character.SURROGATE)) {
+            throw new IllegalArgumentException("A key of " + workflow + " contains a NUL or an unpaired surrogate,"
+                    + " which PostgreSQL cannot store. Remove the character, or encode the key");
+        }
     }
 
     private List<StoredRun> select(Connection connection, String name, String key) throws SQLException {

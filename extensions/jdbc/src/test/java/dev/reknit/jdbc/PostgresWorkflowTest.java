@@ -277,6 +277,17 @@ class PostgresWorkflowTest {
     class Messages extends MessageSuite {
         private final VirtualTimeSchema schema = new VirtualTimeSchema(server);
 
+        @Test
+        void keyThatPostgresWouldAlter_isRejected() {
+            for (String key : List.of("a\uD800", "a\0")) {
+                assertThatThrownBy(() -> Workflows.send("approve", key, "approval", "yes"))
+                        .isInstanceOf(IllegalArgumentException.class)
+                        .hasMessageContaining("A key of approve contains");
+                assertThatThrownBy(() -> Workflows.find("approve", key)).isInstanceOf(IllegalArgumentException.class);
+            }
+            assertThat(Workflows.find("approve", "a\uD83D\uDE00")).isEmpty();
+        }
+
         @Override
         protected Environment environment() {
             return sharing(schema.url);

@@ -122,7 +122,7 @@ class ReferenceTest {
             outcomes in a breaker                 | runtime.circuitbreaker.BreakerNumbers.MOST_CALLS
             keys of a circuit breaker             | runtime.circuitbreaker.BreakerGroup.MOST_KEYS
             permits of a rolling rate limit       | runtime.ratelimit.RateLimitNumbers.MOST_ROLLING
-            threads for attempts                  | runtime.time.WorkerPool.DEFAULT_MOST
+            abandoned attempts that are still     | runtime.time.WorkerPool.DEFAULT_MOST
             bytes that a retry rewinds            | runtime.input.Position.MOST_KEPT
             characters in a lock name             | runtime.lock.LockNumbers.LONGEST_NAME
             characters in a lock key              | runtime.scope.Keys.MAX_LENGTH
