@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -38,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 final class Machine extends BaseStateMachine {
     /** Calls are in memory until the next snapshot. They may take so much, or as much as the last one. */
     private static final long UNSAVED_BYTES = 32 << 20;
+
+    private static final long TRUNCATION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final ReplicatedState state;
     private final RaftMetadata metadata;
@@ -192,7 +195,25 @@ final class Machine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        if (leader.equals(member.getPeerId())) {
+            awaitTruncations();
+        }
         monitor.elected(Peer.name(leader.toString()));
+    }
+
+    /**
+     * Keeps a new leader from starting, because it counts its own flush index towards the majority. Ratis 3.3.0 holds back
+     * a follower with pending writes from elections, but only until that gets a vote request.
+     */
+    private void awaitTruncations() {
+        while (truncations.needWriter()) {
+            if (logFailure != null
+                    || Thread.currentThread().isInterrupted()
+                    || getServer().join().getLifeCycleState().isClosingOrClosed()) {
+                throw new IllegalStateException("This member cannot lead, because its Raft log was not truncated");
+            }
+            LockSupport.parkNanos(TRUNCATION_POLL_NANOS);
+        }
     }
 
     @Override

@@ -27,12 +27,12 @@ final class Truncations {
 
     /** Called by the log writer before each fsync. */
     void beforeFsync() {
-        pending.removeIf(each -> each.executed);
+        pending.removeIf(each -> each.executed || each.discarded);
     }
 
     /** Called before a snapshot replaces the log, which discards the writer's queue and resets the flush index. */
     void discarded() {
-        pending.forEach(each -> each.executed = true);
+        pending.forEach(each -> each.discarded = true);
     }
 
     /** Returns whether the flush index may count a replaced entry in the place of this one. */
@@ -40,9 +40,15 @@ final class Truncations {
         return !pending.isEmpty() && pending.stream().anyMatch(each -> each.index <= index);
     }
 
+    /** Returns whether the log writer has yet to lower the flush index, and to start the fsync that follows. */
+    boolean needWriter() {
+        return pending.stream().anyMatch(each -> !each.discarded);
+    }
+
     private static final class Truncation extends CompletableFuture<Void> {
         private final long index;
         private volatile boolean executed;
+        private volatile boolean discarded;
 
         Truncation(long index) {
             this.index = index;

@@ -11,16 +11,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -44,15 +47,7 @@ class RatisWorkaroundsTest {
             throws Exception {
         CompletableFuture<Void> disk = new CompletableFuture<>();
         try (TestCluster cluster = new TestCluster(folder, TestMember.members("a", "b"), each -> {})) {
-            cluster.start("a");
-            cluster.start("b").put("bolt", 1);
-            cluster.awaitAll().end("b");
-            follower = cluster.member("a").node();
-            channel = NettyChannelBuilder.forTarget(follower.self().address())
-                    .usePlaintext()
-                    .build();
-            long term = follower.member().getInfo().getCurrentTerm() + 10;
-            append(term, TermIndex.valueOf(0, 0), 0).get(); // Ends any leadership of its own.
+            long term = followTheTest(cluster);
             TermIndex common = follower.member().getRaftLog().getLastEntryTermIndex();
             long last = common.getIndex() + 300;
             Waiting.until(() -> append(term, common, 300).get().getResult() == AppendResult.SUCCESS);
@@ -87,6 +82,61 @@ class RatisWorkaroundsTest {
         }
     }
 
+    @Test
+    void memberThatIsElectedDuringItsTruncation_commitsNothingBeforeThatIsDone(@TempDir Path folder) throws Exception {
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        try (TestCluster cluster = new TestCluster(folder, TestMember.members("a", "b"), each -> {})) {
+            try {
+                long term = followTheTest(cluster);
+                RaftLog log = follower.member().getRaftLog();
+                TermIndex common = log.getLastEntryTermIndex();
+                Waiting.until(() -> append(term, common, 300).get().getResult() == AppendResult.SUCCESS);
+                delayTruncation(cluster.member("a"), disk);
+                var unused = append(term + 1, common, 2);
+                Waiting.until(() -> log.getNextIndex() == common.getIndex() + 3);
+
+                var refusal = RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+                        .requestVote(RequestVoteRequestProto.newBuilder()
+                                .setServerRequest(fromB())
+                                .setCandidateTerm(term + 2)
+                                .setCandidateLastEntry(common.toProto())
+                                .build());
+                assertThat(refusal.getServerReply().getSuccess()).isFalse();
+                cluster.start("b");
+                Waiting.until(() -> log.getLastCommittedIndex() > common.getIndex() || leaderAwaitsTruncation());
+                assertThat(log.getLastCommittedIndex()).isLessThanOrEqualTo(common.getIndex());
+
+                disk.complete(null);
+                Waiting.until(() -> log.getLastCommittedIndex() > common.getIndex() + 2);
+            } finally {
+                disk.complete(null);
+                if (channel != null) {
+                    channel.shutdownNow();
+                }
+            }
+        }
+    }
+
+    private static boolean leaderAwaitsTruncation() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Stream::of)
+                .anyMatch(each -> each.getMethodName().equals("awaitTruncations"));
+    }
+
+    /** Stops member b, and returns the term in which the test leads member a instead. */
+    private long followTheTest(TestCluster cluster) throws Exception {
+        cluster.start("a");
+        cluster.start("b").put("bolt", 1);
+        cluster.awaitAll().end("b");
+        follower = cluster.member("a").node();
+        channel = NettyChannelBuilder.forTarget(follower.self().address())
+                .usePlaintext()
+                .build();
+        long term = follower.member().getInfo().getCurrentTerm() + 10;
+        append(term, TermIndex.valueOf(0, 0), 0).get(); // Ends any leadership of its own.
+        return term;
+    }
+
     private void delayTruncation(TestMember member, CompletableFuture<Void> until) throws Exception {
         Machine machine = follower.machine();
         member.interceptLogWriter(new BaseStateMachine() {
@@ -109,19 +159,23 @@ class RatisWorkaroundsTest {
         });
     }
 
-    /** Sends entries as member b, on a new stream. */
-    private CompletableFuture<AppendEntriesReplyProto> append(long term, TermIndex previous, int entries) {
+    private RaftRpcRequestProto.Builder fromB() {
         RaftServer.Division member = follower.member();
-        Peer leader = follower.peers().stream()
+        Peer sender = follower.peers().stream()
                 .filter(each -> each.name().equals("b"))
                 .findFirst()
                 .orElseThrow();
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(ByteString.copyFromUtf8(sender.id()))
+                .setReplyId(member.getId().toByteString())
+                .setRaftGroupId(
+                        ProtoUtils.toRaftGroupIdProtoBuilder(member.getGroup().getGroupId()));
+    }
+
+    /** Sends entries as member b, on a new stream. */
+    private CompletableFuture<AppendEntriesReplyProto> append(long term, TermIndex previous, int entries) {
         AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(ByteString.copyFromUtf8(leader.id()))
-                        .setReplyId(member.getId().toByteString())
-                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
-                                member.getGroup().getGroupId())))
+                .setServerRequest(fromB())
                 .setLeaderTerm(term)
                 .setPreviousLog(previous.toProto());
         for (int i = 1; i <= entries; i++) {

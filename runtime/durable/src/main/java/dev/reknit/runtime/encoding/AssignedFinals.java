@@ -41,6 +41,10 @@ final class AssignedFinals {
         this.graph = graph;
     }
 
+    static boolean isGenerated(Field field) {
+        return NAMES.get(field.getDeclaringClass()).contains(field.getName());
+    }
+
     boolean isReplaced(int slot) {
         return replaced.get(slot);
     }
@@ -71,8 +75,7 @@ final class AssignedFinals {
     }
 
     private void assign(Field field, Object there, boolean inGenerated, Shape.Field stored, StateReader in) {
-        boolean isGenerated =
-                inGenerated || NAMES.get(field.getDeclaringClass()).contains(field.getName());
+        boolean isGenerated = inGenerated || isGenerated(field);
         if (stored.letter() == 'L' && in.bytes[in.at] == Tag.OBJECT) {
             in.at++;
             assignObject(field, there, isGenerated, in.number());

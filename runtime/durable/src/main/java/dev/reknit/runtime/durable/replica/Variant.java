@@ -1,12 +1,16 @@
 package dev.reknit.runtime.durable.replica;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.Ephemeral;
 import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.state.Digest;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.ConcurrentModificationException;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +36,21 @@ final class Variant {
                     .flatMap(each -> Stream.of(each.getDeclaredFields()))
                     .filter(each ->
                             Modifier.isFinal(each.getModifiers()) && !each.isSynthetic() && each.trySetAccessible())
+                    .filter(each -> !StateTypes.isGenerated(each))
                     .toList();
         }
     };
+
+    /** The hashes of the values of static fields, by identity, so that a large table does not slow each construction. */
+    private static final Cache<Object, Long> CONSTANTS =
+            Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+
+    /** The kind of field that leads to a value. */
+    private enum Origin {
+        STATE,
+        STATIC,
+        UNSAVED
+    }
 
     /** The objects on the current path. A shared one is hashed again, so that the order of a hash table does not count. */
     private final Set<Object> open = Collections.newSetFromMap(new IdentityHashMap<>(4));
@@ -56,7 +72,7 @@ final class Variant {
         }
         long hash = CodeHash.of(type);
         for (Field each : FINAL_FIELDS.get(type)) {
-            hash = Digest.mix(hash, ofValue(read(each, object), isState(each)));
+            hash = Digest.mix(hash, ofField(each, read(each, object)));
         }
         open.remove(object);
         return hash;
@@ -70,32 +86,64 @@ final class Variant {
         }
     }
 
-    private static boolean isState(Field field) {
-        return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
-                && !field.isAnnotationPresent(Ephemeral.class);
+    private long ofField(Field field, @Nullable Object value) {
+        if (!Modifier.isStatic(field.getModifiers())) {
+            boolean unsaved = Modifier.isTransient(field.getModifiers()) || field.isAnnotationPresent(Ephemeral.class);
+            return ofValue(value, unsaved ? Origin.UNSAVED : Origin.STATE);
+        } else if (value == null || Digest.tells(value) || value instanceof Record) {
+            return ofValue(value, Origin.STATIC);
+        }
+        Long hash = CONSTANTS.getIfPresent(value);
+        if (hash == null) {
+            hash = ofValue(value, Origin.STATIC);
+            CONSTANTS.put(value, hash);
+        }
+        return hash;
     }
 
     /** Mutable collections and arrays get their contents from the saved state, and services are not looked into. */
-    private long ofValue(@Nullable Object value, boolean isState) {
-        if (value == null || Digest.tells(value)) {
-            return Digest.of(value);
-        } else if (value instanceof Record || (isState && value instanceof Saveable)) {
+    private long ofValue(@Nullable Object value, Origin origin) {
+        if (value == null) {
+            return 0;
+        } else if (Digest.tells(value)) {
+            // Hash codes collide for ordinary settings, such as 0L and -1L.
+            String text = value instanceof Enum<?> constant ? constant.name() : value.toString();
+            return text.chars().asLongStream().reduce(1, Digest::mix);
+        } else if (value instanceof Record || (origin == Origin.STATE && value instanceof Saveable)) {
             return ofFields(value, value.getClass());
         } else if (value instanceof Optional<?> optional) {
-            return ofValue(optional.orElse(null), isState);
-        } else if (!value.getClass().getName().startsWith("java.util.ImmutableCollections$")) {
+            return ofValue(optional.orElse(null), origin);
+        } else if (open.size() >= MAX_DEPTH || !open.add(value)) {
             return 0;
-        } else if (value instanceof List<?> list) {
-            return list.stream().mapToLong(each -> ofValue(each, isState)).reduce(1, Digest::mix);
+        }
+        try {
+            String name = value.getClass().getName();
+            if (name.startsWith("java.util.ImmutableCollections$")
+                    || (origin == Origin.STATIC && name.startsWith("java.util.Collections$Unmodifiable"))) {
+                return ofElements(value, origin);
+            }
+            return origin == Origin.UNSAVED || value instanceof Saveable || ++objects > MAX_OBJECTS
+                    ? 0
+                    : ofElements(StateTypes.immutableContents(value), origin);
+        } catch (ConcurrentModificationException viewOfAMutableCollection) {
+            return 0;
+        } finally {
+            open.remove(value);
+        }
+    }
+
+    private long ofElements(Object value, Origin origin) {
+        if (value instanceof List<?> list) {
+            return list.stream().mapToLong(each -> ofValue(each, origin)).reduce(1, Digest::mix);
         } else if (value instanceof Map<?, ?> map) {
             return map.entrySet().stream()
-                    .mapToLong(each -> Digest.mix(
-                            Digest.mix(1, ofValue(each.getKey(), isState)), ofValue(each.getValue(), isState)))
+                    .mapToLong(each ->
+                            Digest.mix(Digest.mix(1, ofValue(each.getKey(), origin)), ofValue(each.getValue(), origin)))
                     .sum();
         }
         return value instanceof Collection<?> set
                 ? set.stream()
-                        .mapToLong(each -> Digest.mix(1, ofValue(each, isState)))
+                        .mapToLong(each -> Digest.mix(1, ofValue(each, origin)))
                         .sum()
                 : 0;
     }
