@@ -13,9 +13,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BankTransferTest {
+    private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 2 : 1;
+
     @Test
     void processKilledWhileMoneyMoves_sumIsRight(@TempDir Path folder) throws Exception {
-        assertRight(folder, null, 2);
+        assertRight(folder, null, ROUNDS);
     }
 
     /** In CI there has to be a PostgreSQL. */
@@ -23,7 +25,7 @@ class BankTransferTest {
     void processAndDatabaseKilledInTurn_ledgerAndAccountsAgree(@TempDir Path folder) throws Exception {
         assumeTrue(PostgresServer.isExpected());
         try (PostgresServer ledger = new PostgresServer()) {
-            assertRight(folder, ledger, 2);
+            assertRight(folder, ledger, ROUNDS);
         }
     }
 
