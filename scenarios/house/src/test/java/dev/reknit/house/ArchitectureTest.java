@@ -295,7 +295,18 @@ class ArchitectureTest {
         arrows.put("reliability", Set.of("", "metrics", "time", "view"));
         arrows.put(
                 "redundancy",
-                Set.of("", "budget", "config", "event", "input", "metrics", "reliability", "repeat", "threads", "time", "view"));
+                Set.of(
+                        "",
+                        "budget",
+                        "config",
+                        "event",
+                        "input",
+                        "metrics",
+                        "reliability",
+                        "repeat",
+                        "threads",
+                        "time",
+                        "view"));
         arrows.put("lock", Set.of("", "config", "event", "metrics", "scope", "time"));
         arrows.put("jmx", Set.of("", "event", "metrics", "reliability", "time", "view"));
         arrows.put("state", Set.of("", "event", "time"));
