@@ -13,8 +13,13 @@
     <description>Whole policies and durable objects, in classes that the Maven plugin weaves.</description>
 
     <properties>
-        <!-- Not repeated on virtual threads, except with -Pslow: tests in which nothing blocks, and most of durable objects. -->
-        <virtual.threads.omitted>**/retry/*,**/fallback/*,**/metrics/*,**/redundancy/*,**/ColdStartTest.java,**/SetupErrorsTest.java,%regex[.*/durable/(?!AtomicUnit|CallersWithMonitors|DurableObject|GuardedWait|LettingGo|Outbox|Verification).*]</virtual.threads.omitted>
+        <!-- Repeated on virtual threads: the tests in which something blocks. -Pslow repeats the others too. -->
+        <virtual.threads.tests>
+            dev/reknit/runtime/*Test.java,
+            %regex[.*/(bulkhead|circuitbreaker|combinations|config|hedge|jmx|lock|ratelimit|scope|timeout|view)/.*Test.class],
+            %regex[.*/durable/(AtomicUnit|CallersWithMonitors|DurableObject|GuardedWait|LettingGo|Outbox|Verification)Test.class]
+        </virtual.threads.tests>
+        <virtual.threads.omitted>**/ColdStartTest.java,**/SetupErrorsTest.java</virtual.threads.omitted>
         <unpublished>true</unpublished>
     </properties>
 
@@ -127,7 +132,7 @@
                             <jvm>${newer.java.home}/bin/java</jvm>
                             <reportNameSuffix>virtual-threads</reportNameSuffix>
                             <includes>
-                                <include>dev/reknit/runtime/**/*Test.java</include>
+                                <include>${virtual.threads.tests}</include>
                             </includes>
                             <!-- Files: nothing there is guarded, and all is done by threads of its own. -->
                             <excludes>
@@ -155,6 +160,7 @@
         <profile>
             <id>slow</id>
             <properties>
+                <virtual.threads.tests>dev/reknit/runtime/**/*Test.java</virtual.threads.tests>
                 <virtual.threads.omitted>none</virtual.threads.omitted>
             </properties>
         </profile>

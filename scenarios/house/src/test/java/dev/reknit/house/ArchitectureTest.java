@@ -309,8 +309,9 @@ class ArchitectureTest {
                         "view"));
         arrows.put("lock", Set.of("", "config", "event", "metrics", "scope", "time"));
         arrows.put("jmx", Set.of("", "event", "metrics", "reliability", "time", "view"));
-        arrows.put("state", Set.of("", "event", "time"));
-        arrows.put("state.collections", Set.of("state"));
+        arrows.put("state.wrappers", Set.of());
+        arrows.put("state", Set.of("", "event", "state.wrappers", "time"));
+        arrows.put("state.collections", Set.of("state", "state.wrappers"));
         arrows.put("state.marked.bytebuddy", Set.of("state"));
         arrows.put("state.tracked.bytebuddy", Set.of("state"));
         arrows.put("store", Set.of("", "config", "event", "lock", "time"));

@@ -3,7 +3,7 @@ package dev.reknit.runtime.state;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.state.collections.TrackedKeySet;
+import dev.reknit.runtime.state.wrappers.TrackedDelegate;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -22,8 +22,8 @@ final class LargeCopies {
 
     /** How many elements an object has, if they are so many that it matters; else 0. */
     static int size(Object object) {
-        if (object instanceof TrackedKeySet) {
-            return 0; // Its copy only refers to a tracked map.
+        if (object instanceof TrackedDelegate) {
+            return 0;
         }
         int size = object instanceof Collection<?> all ? all.size() : object instanceof Map<?, ?> map ? map.size() : 0;
         return size >= LARGE ? size : 0;

@@ -2,7 +2,7 @@ package dev.reknit.runtime.state;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.reknit.runtime.state.collections.Shown;
+import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.List;
 
 /**
@@ -45,7 +45,7 @@ final class SynchronizedViews {
     private static Object find(Object view) {
         UndoLog paused = UndoLog.pause();
         try {
-            List<Object> fields = Shown.by(view);
+            List<Object> fields = WrappedObjects.of(view);
             return !fields.isEmpty() && fields.get(0) instanceof TrackedCollection ? fields.get(0) : view;
         } catch (RuntimeException unreadable) {
             return view;

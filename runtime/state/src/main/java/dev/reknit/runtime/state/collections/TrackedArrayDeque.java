@@ -4,6 +4,7 @@ import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Iterator;
@@ -303,7 +304,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     }
 
     private Object writeReplace() {
-        if (Shown.isAsked()) {
+        if (WrappedObjects.isAsked()) {
             return this;
         }
         return new ArrayDeque<>(this);

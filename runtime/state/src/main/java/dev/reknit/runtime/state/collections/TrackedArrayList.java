@@ -4,6 +4,7 @@ import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -391,7 +392,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     }
 
     private Object writeReplace() {
-        if (Shown.isAsked()) {
+        if (WrappedObjects.isAsked()) {
             return this;
         }
         return new ArrayList<>(this);

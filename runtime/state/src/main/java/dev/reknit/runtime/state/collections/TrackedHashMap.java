@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.HashMap;
@@ -319,7 +320,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     }
 
     private Object writeReplace() {
-        if (Shown.isAsked()) {
+        if (WrappedObjects.isAsked()) {
             return this;
         }
         return new HashMap<>(this);

@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -129,7 +130,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     }
 
     private Object writeReplace() {
-        if (Shown.isAsked()) {
+        if (WrappedObjects.isAsked()) {
             return this;
         }
         return new HashSet<>(this);

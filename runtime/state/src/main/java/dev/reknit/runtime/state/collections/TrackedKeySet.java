@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.wrappers.TrackedDelegate;
+import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.io.Serializable;
 import java.util.AbstractSet;
 import java.util.Iterator;
@@ -17,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param <E> the type of elements
  * @hidden Linkage for woven code; not part of the API.
  */
-public final class TrackedKeySet<E> extends AbstractSet<E> implements Serializable {
+public final class TrackedKeySet<E> extends AbstractSet<E> implements Serializable, TrackedDelegate {
     private static final long serialVersionUID = 1L;
 
     private final TrackedConcurrentHashMap<E, Boolean> map = new TrackedConcurrentHashMap<>();
@@ -83,7 +85,7 @@ public final class TrackedKeySet<E> extends AbstractSet<E> implements Serializab
     }
 
     private Object writeReplace() {
-        if (Shown.isAsked()) {
+        if (WrappedObjects.isAsked()) {
             return this;
         }
         Set<E> plain = ConcurrentHashMap.newKeySet(size());

@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -374,7 +375,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
 
     /** In a stream it is a {@link LinkedHashMap}. */
     final Object writeReplace() {
-        if (Shown.isAsked()) {
+        if (WrappedObjects.isAsked()) {
             return this;
         }
         LinkedHashMap<K, V> plain = new LinkedHashMap<>(16, 0.75f, byAccess);

@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -209,7 +210,7 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
 
     /** In a stream it is a {@link LinkedHashSet}. */
     final Object writeReplace() {
-        if (Shown.isAsked()) {
+        if (WrappedObjects.isAsked()) {
             return this;
         }
         LinkedHashSet<E> plain = new LinkedHashSet<>(Math.max(2 * size(), 11));

@@ -4,6 +4,7 @@ import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
@@ -379,7 +380,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
     }
 
     private Object writeReplace() {
-        if (Shown.isAsked()) {
+        if (WrappedObjects.isAsked()) {
             return this;
         }
         return new LinkedList<>(this);

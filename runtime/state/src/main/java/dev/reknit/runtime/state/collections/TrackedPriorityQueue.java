@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
@@ -266,7 +267,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
     }
 
     private Object writeReplace() {
-        if (Shown.isAsked()) {
+        if (WrappedObjects.isAsked()) {
             return this;
         }
         PriorityQueue<E> plain = new PriorityQueue<>(Math.max(1, size()), comparator());

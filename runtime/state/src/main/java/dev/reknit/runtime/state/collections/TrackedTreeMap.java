@@ -4,6 +4,7 @@ import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -431,7 +432,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     /** In a stream it is a {@link TreeMap}. */
     private Object writeReplace() {
-        if (Shown.isAsked()) {
+        if (WrappedObjects.isAsked()) {
             return this;
         }
         return new TreeMap<>(raw());

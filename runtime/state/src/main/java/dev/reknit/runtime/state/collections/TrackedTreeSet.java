@@ -5,6 +5,7 @@ import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -284,7 +285,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     /** In a stream it is a {@link TreeSet}. */
     private Object writeReplace() {
-        if (Shown.isAsked()) {
+        if (WrappedObjects.isAsked()) {
             return this;
         }
         return new TreeSet<>((SortedSet<E>) raw());
