@@ -65,7 +65,7 @@ class RatisWorkaroundsTest {
             var unused = append(term + 1, common, 2);
             Waiting.until(() -> follower.member().getRaftLog().getNextIndex() == common.getIndex() + 3);
             assertThat(follower.member().getRaftLog().getFlushIndex()).isEqualTo(last);
-            assertThat(append(term + 1, common, 2).get().getResult()).isEqualTo(AppendResult.INCONSISTENCY);
+            assertThat(resend(term + 1, common, 2).getResult()).isEqualTo(AppendResult.INCONSISTENCY);
 
             TermIndex replacement = TermIndex.valueOf(term + 1, common.getIndex() + 2);
             assertThat(append(term + 1, replacement, 0).get().getMatchIndex()).isNegative();
@@ -170,6 +170,19 @@ class RatisWorkaroundsTest {
                 .setReplyId(member.getId().toByteString())
                 .setRaftGroupId(
                         ProtoUtils.toRaftGroupIdProtoBuilder(member.getGroup().getGroupId()));
+    }
+
+    /** Ratis fails a request without a reply while another thread is still appending. A leader then sends it again. */
+    private AppendEntriesReplyProto resend(long term, TermIndex previous, int entries) throws Exception {
+        while (true) {
+            try {
+                return append(term, previous, entries).get();
+            } catch (ExecutionException failure) {
+                if (!String.valueOf(failure.getMessage()).contains("Already running a method")) {
+                    throw failure;
+                }
+            }
+        }
     }
 
     /** Sends entries as member b, on a new stream. */
