@@ -2,8 +2,8 @@ package dev.reknit.cli;
 
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.LostObjects;
-import dev.reknit.runtime.durable.compaction.PackSalvage;
-import dev.reknit.runtime.durable.lifecycle.StoreIndex;
+import dev.reknit.runtime.durable.format.PackSalvage;
+import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;

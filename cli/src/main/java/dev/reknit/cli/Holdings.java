@@ -1,8 +1,8 @@
 package dev.reknit.cli;
 
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
-import dev.reknit.runtime.durable.lifecycle.StoreIndex;
+import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.journal.CommitRecord;

@@ -1,7 +1,7 @@
 package dev.reknit.cli;
 
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;

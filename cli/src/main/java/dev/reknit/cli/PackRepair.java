@@ -1,7 +1,7 @@
 package dev.reknit.cli;
 
-import dev.reknit.runtime.durable.compaction.PackSalvage;
-import dev.reknit.runtime.durable.lifecycle.StoreIndex;
+import dev.reknit.runtime.durable.format.PackSalvage;
+import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.Repair;

@@ -1,7 +1,7 @@
 package dev.reknit.cli;
 
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;

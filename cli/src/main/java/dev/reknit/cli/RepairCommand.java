@@ -4,7 +4,7 @@ import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.LostObjects;
-import dev.reknit.runtime.durable.compaction.PackSalvage;
+import dev.reknit.runtime.durable.format.PackSalvage;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;

@@ -1,11 +1,11 @@
 package dev.reknit.runtime.durable;
 
-import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
-import dev.reknit.runtime.durable.checkpoint.CheckpointIndex;
-import dev.reknit.runtime.durable.checkpoint.MissingCheckpoint;
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
-import dev.reknit.runtime.durable.lifecycle.ObjectSource;
-import dev.reknit.runtime.durable.lifecycle.StoreIndex;
+import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.CheckpointIndex;
+import dev.reknit.runtime.durable.format.MissingCheckpoint;
+import dev.reknit.runtime.durable.format.ObjectSource;
+import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.store.Flaw;

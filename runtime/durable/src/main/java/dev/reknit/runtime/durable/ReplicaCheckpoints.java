@@ -1,11 +1,11 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
-import dev.reknit.runtime.durable.compaction.ObjectCompaction;
+import dev.reknit.runtime.durable.format.EncodedRecords;
+import dev.reknit.runtime.durable.format.ObjectCompaction;
+import dev.reknit.runtime.durable.format.ObjectSource;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
-import dev.reknit.runtime.durable.lifecycle.ObjectSource;
 import dev.reknit.runtime.durable.lifecycle.SharedObjects;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.durable.replica.ReplicaImage;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaCheckpoints implements AutoCloseable {
     /** The type of a record behind the objects of a checkpoint, with a call that no process has made yet. */
-    public static final int CALL = 5;
+    public static final int CALL = EncodedRecords.CLUSTER_CALL;
 
     private final DurableStore store;
 

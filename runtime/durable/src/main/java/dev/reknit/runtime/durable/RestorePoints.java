@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.Handover;
 import dev.reknit.runtime.durable.restore.LiveRestore;

@@ -1,11 +1,12 @@
 package dev.reknit.runtime.durable;
 
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.format.EncodedRecords;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
+import dev.reknit.runtime.durable.history.ObjectHistory;
+import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
+import dev.reknit.runtime.durable.history.PastState;
+import dev.reknit.runtime.durable.history.Timeline;
 import dev.reknit.runtime.durable.pack.PackedObject;
-import dev.reknit.runtime.durable.restore.ObjectHistory;
-import dev.reknit.runtime.durable.restore.ObjectHistory.Recipe;
-import dev.reknit.runtime.durable.restore.PastState;
-import dev.reknit.runtime.durable.restore.Timeline;
 import dev.reknit.runtime.encoding.StateTree;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.Store;
@@ -156,7 +157,7 @@ public final class StoredStates {
         }
         StateTree tree = new StateTree();
         past.values((type, bytes) -> {
-            if (type != ReplicaCheckpoints.CALL) {
+            if (type != EncodedRecords.CLUSTER_CALL) {
                 tree.record(type, bytes);
             }
         });

@@ -3,9 +3,9 @@ package dev.reknit.runtime.durable;
 import static dev.reknit.runtime.durable.CompactionScenario.compact;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.durable.format.ObjectSource;
+import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.lifecycle.Durables;
-import dev.reknit.runtime.durable.lifecycle.ObjectSource;
-import dev.reknit.runtime.durable.lifecycle.StoreIndex;
 import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;

@@ -2,10 +2,10 @@ package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
-import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
 import dev.reknit.runtime.durable.checkpoint.LogCheckpoint;
 import dev.reknit.runtime.durable.checkpoint.LogVolume;
 import dev.reknit.runtime.durable.commit.RedoJournal;
+import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.replica.ReplicaDrift;
 import dev.reknit.runtime.encoding.GraphEncoding;

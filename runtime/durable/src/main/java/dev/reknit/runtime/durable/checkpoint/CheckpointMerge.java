@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.checkpoint;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.encoding.GraphMerge;

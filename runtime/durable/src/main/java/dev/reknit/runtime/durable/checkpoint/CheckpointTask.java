@@ -7,7 +7,10 @@ import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.CheckpointStatus;
 import dev.reknit.runtime.durable.changes.ChangedParts;
 import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.commit.CheckpointAppender;
 import dev.reknit.runtime.durable.commit.RedoJournal;
+import dev.reknit.runtime.durable.format.EncodedRecords;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.replica.ReplicaSet;
@@ -226,7 +229,7 @@ public final class CheckpointTask {
         long root = encoded.root();
         if (!logsFirst) {
             position = store.store().isArchived() && store.store().failure() == null
-                    ? LoggedCheckpoints.appendCopy(durable, encoded)
+                    ? CheckpointAppender.appendCopy(durable, encoded)
                     : Math.max(journal.last(), store.store().durable());
         }
         header = new CheckpointHeader(

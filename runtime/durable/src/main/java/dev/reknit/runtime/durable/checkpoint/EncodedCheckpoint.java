@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.checkpoint;
 
+import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.encoding.GraphEncoding;
 
 /** A checkpoint, or the changes of a commit, in memory. */

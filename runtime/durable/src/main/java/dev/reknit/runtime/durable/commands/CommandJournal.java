@@ -4,7 +4,7 @@ import dev.reknit.runtime.durable.changes.Baseline;
 import dev.reknit.runtime.durable.changes.ChangedParts;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
-import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
+import dev.reknit.runtime.durable.commit.CheckpointAppender;
 import dev.reknit.runtime.durable.lifecycle.CallJournal;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.state.UndoLog;
@@ -155,7 +155,7 @@ public final class CommandJournal implements CallJournal {
             if (savesReferred) {
                 durable.saveReferred();
             }
-            position = LoggedCheckpoints.append(durable, taken, false);
+            position = CheckpointAppender.append(durable, taken, false);
         } catch (Throwable failure) {
             state.putBack(taken);
             throw failure;

@@ -3,7 +3,6 @@ package dev.reknit.runtime.durable.commit;
 import dev.reknit.Durability;
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
-import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.journal.CommitRecord;
@@ -150,7 +149,7 @@ final class Commit implements RecordWriter {
     List<UnitRecord.Part> spill() {
         List<UnitRecord.Part> parts = new ArrayList<>(members.size());
         for (Member each : members) {
-            each.spilledAt = LoggedCheckpoints.append(each.durable, each.changes(), true);
+            each.spilledAt = CheckpointAppender.append(each.durable, each.changes(), true);
             parts.add(new UnitRecord.Part(each.durable.log().number(), each.spilledAt));
         }
         return parts;

@@ -1,10 +1,10 @@
 package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
-import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.format.LoggedCheckpoints;
+import dev.reknit.runtime.durable.format.ObjectSource;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.lifecycle.ObjectSource;
 import dev.reknit.runtime.durable.pack.PackLeases;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.encoding.GraphDecoding;

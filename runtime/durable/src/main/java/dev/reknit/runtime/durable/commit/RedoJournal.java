@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.StateCaptureException;
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.CallJournal;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.journal.CommitRecord;

@@ -1,12 +1,13 @@
 package dev.reknit.runtime.durable.compaction;
 
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
 import dev.reknit.runtime.durable.checkpoint.LogVolume;
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.ObjectCompaction;
+import dev.reknit.runtime.durable.format.ObjectSource;
+import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
-import dev.reknit.runtime.durable.lifecycle.ObjectSource;
-import dev.reknit.runtime.durable.lifecycle.StoreIndex;
 import dev.reknit.runtime.durable.pack.Pack;
 import dev.reknit.runtime.durable.pack.PackCursor;
 import dev.reknit.runtime.durable.pack.PackEntry;

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.durable.compaction;
 
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NestedRecoveries;
-import dev.reknit.runtime.durable.lifecycle.StoreIndex;
 import dev.reknit.runtime.durable.pack.Pack;
 import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.event.StoreCode;

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.checkpoint.Hold;
+import dev.reknit.runtime.durable.format.FormerNameResolver;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;

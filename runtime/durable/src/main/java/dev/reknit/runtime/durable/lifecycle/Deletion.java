@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.Declaration;

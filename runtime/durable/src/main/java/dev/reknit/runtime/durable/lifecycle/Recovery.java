@@ -4,10 +4,11 @@ import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.CheckpointHeader;
-import dev.reknit.runtime.durable.ReplicaCheckpoints;
-import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
-import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.EncodedRecords;
+import dev.reknit.runtime.durable.format.LoggedCheckpoints;
+import dev.reknit.runtime.durable.format.ObjectSource;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.pack.PackLeases;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.encoding.GraphDecoding;
@@ -218,7 +219,7 @@ public final class Recovery implements ReplayListener {
     }
 
     private void decodeFromFile(int type, byte[] record) {
-        if (type == ReplicaCheckpoints.CALL) {
+        if (type == EncodedRecords.CLUSTER_CALL) {
             long millis = ByteBuffer.wrap(record).getLong();
             clusterCalls.add(
                     new ReplicatedStore.TimedCall(0, millis, Arrays.copyOfRange(record, Long.BYTES, record.length)));

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable.pack;
 
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
 import dev.reknit.runtime.encoding.GraphMerge;
 import dev.reknit.runtime.encoding.RecordSink;
 import dev.reknit.runtime.store.RecordReader;
@@ -9,6 +8,7 @@ import dev.reknit.runtime.store.Snapshot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,10 +60,10 @@ public record PackedObject(
         }
 
         /** Passes on the records of the state, each in an array of its own. */
-        public void forEach(EncodedRecords.Taker to) {
+        public void forEach(BiConsumer<Integer, byte[]> to) {
             for (ByteBuffer from : List.of(classes.duplicate(), chunks.duplicate())) {
                 while (from.hasRemaining()) {
-                    to.take(PackBytes.count(from), PackBytes.copy(PackBytes.slice(from)));
+                    to.accept(PackBytes.count(from), PackBytes.copy(PackBytes.slice(from)));
                 }
             }
         }

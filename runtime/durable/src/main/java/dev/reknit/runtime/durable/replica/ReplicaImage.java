@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.replica;
 
-import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
+import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.encoding.FieldNotes;
 import dev.reknit.runtime.encoding.RecordSink;
 import dev.reknit.runtime.encoding.StateTypes;

@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable.replica;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.ReadGate;
-import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
+import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.lifecycle.DurableClass;
 import dev.reknit.runtime.durable.lifecycle.SharedObjects;
 import dev.reknit.runtime.encoding.GraphDecoding;

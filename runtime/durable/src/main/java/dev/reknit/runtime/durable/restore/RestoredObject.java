@@ -4,7 +4,8 @@ import dev.reknit.OnDivergence;
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
-import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
+import dev.reknit.runtime.durable.commit.CheckpointAppender;
+import dev.reknit.runtime.durable.history.PastState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.Recovery;
 import dev.reknit.runtime.encoding.GraphDecoding;
@@ -39,7 +40,7 @@ final class RestoredObject implements ReplayListener {
     void savePresent() {
         EncodedCheckpoint taken = takeAll();
         try {
-            position = LoggedCheckpoints.append(durable, taken, false);
+            position = CheckpointAppender.append(durable, taken, false);
         } catch (Throwable failure) {
             unsaved.putBack(taken);
             throw failure;
@@ -93,7 +94,7 @@ final class RestoredObject implements ReplayListener {
     UnitRecord.Part prepare() {
         EncodedCheckpoint taken = takeAll();
         past = taken;
-        position = LoggedCheckpoints.append(durable, taken, true);
+        position = CheckpointAppender.append(durable, taken, true);
         return new UnitRecord.Part(durable.log().number(), position);
     }
 

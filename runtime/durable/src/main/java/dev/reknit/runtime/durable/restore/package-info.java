@@ -1,6 +1,6 @@
 /**
- * Reads the past states of objects, and restores them.
- * Start reading at {@link dev.reknit.runtime.durable.restore.Timeline}.
+ * Restores the past states of live objects.
+ * Start reading at {@link dev.reknit.runtime.durable.restore.LiveRestore}.
  */
 @NullMarked
 package dev.reknit.runtime.durable.restore;

@@ -1,11 +1,11 @@
-package dev.reknit.runtime.durable.restore;
+package dev.reknit.runtime.durable.history;
 
 import dev.reknit.Durability;
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
-import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
-import dev.reknit.runtime.durable.checkpoint.CheckpointStamp;
+import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.CheckpointStamp;
 import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.JournaledMethods;
 import dev.reknit.runtime.journal.LogIndex;
@@ -140,7 +140,7 @@ public final class ObjectImport {
     }
 
     /** The record that binds objects which were restored together. */
-    static UnitRecord restoring(List<UnitRecord.Part> parts) {
+    public static UnitRecord restoring(List<UnitRecord.Part> parts) {
         return unit(BEGINS, parts);
     }
 

@@ -1,4 +1,4 @@
-package dev.reknit.runtime.durable.checkpoint;
+package dev.reknit.runtime.durable.format;
 
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.journal.LogIndex;
@@ -27,7 +27,7 @@ public final class CheckpointIndex {
     }
 
     /** Takes one that says the same in the place of the newest of its object. */
-    synchronized void replace(StoredCheckpoint newest, StoredCheckpoint by) {
+    public synchronized void replace(StoredCheckpoint newest, StoredCheckpoint by) {
         List<StoredCheckpoint> all = byObject.getOrDefault(newest.owner(), List.of());
         all.set(all.indexOf(newest), by);
     }

@@ -1,15 +1,15 @@
-package dev.reknit.runtime.durable.restore;
+package dev.reknit.runtime.durable.history;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
-import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
-import dev.reknit.runtime.durable.checkpoint.CheckpointStamp;
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.CheckpointStamp;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
+import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.pack.Pack;
 import dev.reknit.runtime.durable.pack.PackFinder;
 import dev.reknit.runtime.durable.pack.PackedObject;
-import dev.reknit.runtime.durable.restore.ObjectHistory.Recipe;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.LoggedPart;
@@ -330,7 +330,7 @@ public final class Timeline {
     }
 
     /** Returns a timeline of all objects if one has shared an atomic call since the moment; otherwise this one. */
-    Timeline includingPartnersOf(Identity identity) {
+    public Timeline includingPartnersOf(Identity identity) {
         Set<Long> numbers = of(identity).object().numbers();
         boolean[] any = {false};
         read(last + 1, (position, type, data) -> {

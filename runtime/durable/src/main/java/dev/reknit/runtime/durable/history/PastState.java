@@ -1,10 +1,9 @@
-package dev.reknit.runtime.durable.restore;
+package dev.reknit.runtime.durable.history;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
-import dev.reknit.runtime.durable.ReplicaCheckpoints;
-import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
+import dev.reknit.runtime.durable.format.EncodedRecords;
+import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.pack.PackedObject;
-import dev.reknit.runtime.durable.restore.ObjectHistory.Recipe;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.LoggedPart;
 import dev.reknit.runtime.journal.RecordType;
@@ -128,7 +127,7 @@ public final class PastState {
     /** Counts the values that are calls, which a cluster had logged after the state. */
     public long clusterCalls() {
         return values.stream()
-                .filter(each -> each.type() == ReplicaCheckpoints.CALL)
+                .filter(each -> each.type() == EncodedRecords.CLUSTER_CALL)
                 .count();
     }
 

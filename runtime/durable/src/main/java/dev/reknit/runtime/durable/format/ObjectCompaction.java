@@ -1,13 +1,8 @@
-package dev.reknit.runtime.durable.compaction;
+package dev.reknit.runtime.durable.format;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.Outbox;
-import dev.reknit.runtime.durable.ReplicaCheckpoints;
-import dev.reknit.runtime.durable.checkpoint.CheckpointStamp;
-import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
-import dev.reknit.runtime.durable.lifecycle.ObjectSource;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.encoding.GraphMerge;
 import dev.reknit.runtime.encoding.StateReadException;
@@ -69,7 +64,7 @@ public final class ObjectCompaction {
     }
 
     /** Passes over damaged files, as recovery does, so that the records which replace them are not discarded. */
-    ObjectCompaction fromIntactFiles() {
+    public ObjectCompaction fromIntactFiles() {
         long floor = previous == null ? 0 : previous.floor();
         chain = newestChain(source, files -> files.get(files.size() - 1).position() <= floor || isIntact(files));
         return this;
@@ -133,7 +128,8 @@ public final class ObjectCompaction {
     private @Nullable PackedObject merge(@Nullable StoredCheckpoint file, long start, boolean copiesFile) {
         PackedObject.Image base = file != null || previous == null ? null : previous.image();
         chain.forEach(each -> source.read(each, (type, bytes) -> {
-            if (type != ReplicaCheckpoints.CALL) { // The first change after the calls of a cluster is a whole state.
+            if (type
+                    != EncodedRecords.CLUSTER_CALL) { // The first change after the calls of a cluster is a whole state.
                 merge.record(type, bytes);
             }
         }));

@@ -1,11 +1,7 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.format;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
-import dev.reknit.runtime.durable.checkpoint.CheckpointIndex;
-import dev.reknit.runtime.durable.checkpoint.MissingCheckpoint;
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
 import dev.reknit.runtime.durable.pack.Pack;
 import dev.reknit.runtime.durable.pack.PackCursor;
 import dev.reknit.runtime.durable.pack.PackEntry;
@@ -213,14 +209,14 @@ public final class StoreIndex {
     }
 
     /** Returns the keys of the first saved objects of the same name after one. */
-    List<String> keysAfter(Identity previous, int limit) {
+    public List<String> keysAfter(Identity previous, int limit) {
         return after(previous, limit, each -> each.name().equals(previous.name())).stream()
                 .map(each -> Objects.requireNonNull(each.key()))
                 .toList();
     }
 
     /** Returns the keys of the first objects of the same name after one that may have pending outbox messages. */
-    List<String> withMessages(Identity previous, int limit) {
+    public List<String> withMessages(Identity previous, int limit) {
         try (PackLeases.Lease lease = leases.acquire()) {
             NavigableSet<Identity> found = outsidePacks(previous, limit);
             found.addAll(lease.packs().withMessages(previous, limit));

@@ -1,4 +1,4 @@
-package dev.reknit.runtime.durable.restore;
+package dev.reknit.runtime.durable.history;
 
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.pack.PackCursor;

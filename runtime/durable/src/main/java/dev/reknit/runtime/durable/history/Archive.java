@@ -1,4 +1,4 @@
-package dev.reknit.runtime.durable.restore;
+package dev.reknit.runtime.durable.history;
 
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;

@@ -1,8 +1,6 @@
-package dev.reknit.runtime.durable.compaction;
+package dev.reknit.runtime.durable.format;
 
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.lifecycle.ObjectSource;
-import dev.reknit.runtime.durable.lifecycle.StoreIndex;
 import dev.reknit.runtime.durable.pack.PackEntry;
 import dev.reknit.runtime.durable.pack.PackRemains;
 import dev.reknit.runtime.durable.pack.PackWriter;

@@ -1,4 +1,4 @@
-package dev.reknit.runtime.durable.checkpoint;
+package dev.reknit.runtime.durable.format;
 
 import dev.reknit.runtime.encoding.RecordSink;
 import dev.reknit.runtime.journal.CommitRecord;
@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The records of one checkpoint behind its header, in memory. For one thread. */
 public final class EncodedRecords implements RecordSink {
+    /** The type of a record after the objects of a checkpoint, with a call that a cluster had logged but not run. */
+    public static final int CLUSTER_CALL = 5;
+
     private static final int BUFFER_BYTES = 256;
 
     private final List<Integer> types = new ArrayList<>();
@@ -39,7 +42,7 @@ public final class EncodedRecords implements RecordSink {
     }
 
     /** Forgets the records, to take those of the next commit. */
-    void clear() {
+    public void clear() {
         types.clear();
         records.clear();
         buffered = 0;
@@ -60,7 +63,7 @@ public final class EncodedRecords implements RecordSink {
         records.add(Arrays.copyOf(bytes, length));
     }
 
-    long bytes() {
+    public long bytes() {
         long sum = buffered;
         for (byte[] each : records) {
             sum += each.length;

@@ -1,9 +1,8 @@
-package dev.reknit.runtime.durable.restore;
+package dev.reknit.runtime.durable.history;
 
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
-import dev.reknit.runtime.durable.lifecycle.Recovery;
+import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.store.Snapshot;
 import java.util.ArrayDeque;
@@ -21,7 +20,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Where a {@link Timeline} has the states of one object. Finds, by the rules of {@link Recovery}, of which of them its state at a moment is made. */
+/** Where a {@link Timeline} has the states of one object. Finds, by the rules of recovery, of which of them its state at a moment is made. */
 public final class ObjectHistory {
     private Identity identity;
     private final Set<Identity> names = new HashSet<>();
@@ -65,7 +64,7 @@ public final class ObjectHistory {
             boolean isKnown,
             boolean isCertain,
             boolean exists) {
-        boolean hasCheckpoint() {
+        public boolean hasCheckpoint() {
             return !files.isEmpty() || !logged.isEmpty() || image() != null;
         }
 

@@ -1,10 +1,7 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.format;
 
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
-import dev.reknit.runtime.durable.checkpoint.CheckpointIndex;
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
@@ -47,7 +44,7 @@ public final class FormerNameResolver {
      * @return the names that it was known by; empty if there is nothing under them
      * @throws StateRecoveryException if there are two states, of which neither goes on from the other; nothing is changed
      */
-    synchronized List<String> begin(Identity own, List<String> formerNames) {
+    public synchronized List<String> begin(Identity own, List<String> formerNames) {
         List<String> known = past.get(own);
         if (known != null || formerNames.isEmpty()) {
             return known == null ? List.of() : known;
@@ -129,7 +126,7 @@ public final class FormerNameResolver {
     }
 
     /** What the directory has of an object, under its own name or one that it goes on from. */
-    synchronized CheckpointDirectory.@Nullable Entry entry(Identity own) {
+    public synchronized CheckpointDirectory.@Nullable Entry entry(Identity own) {
         CheckpointDirectory.Entry entry = directory.find(own);
         for (String each : past.getOrDefault(own, List.of())) {
             entry = entry == null ? directory.find(own.named(each)) : entry;

@@ -1,4 +1,4 @@
-package dev.reknit.runtime.durable.checkpoint;
+package dev.reknit.runtime.durable.format;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
 import java.nio.ByteBuffer;

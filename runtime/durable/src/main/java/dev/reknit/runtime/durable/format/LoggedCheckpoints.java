@@ -1,11 +1,9 @@
-package dev.reknit.runtime.durable.checkpoint;
+package dev.reknit.runtime.durable.format;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.LoggedPart;
-import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.journal.RecordSource;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.RecordReader;
@@ -71,36 +69,6 @@ public final class LoggedCheckpoints implements RecordReader {
         this.position = position;
         this.restart = restart;
         this.state = state;
-    }
-
-    /** Appends one, and gives its position. {@code ofUnit}: whether it counts only if an atomic unit is kept, whose record has the time. */
-    public static long append(DurableObject durable, EncodedCheckpoint taken, boolean ofUnit) {
-        return append(durable, taken, ofUnit ? null : CheckpointStamp.now(false));
-    }
-
-    /** Appends what is about to be written to a file, which is to have the position that this gives. */
-    static long appendCopy(DurableObject durable, EncodedCheckpoint taken) {
-        return append(durable, taken, CheckpointStamp.now(true));
-    }
-
-    private static long append(DurableObject durable, EncodedCheckpoint taken, @Nullable CheckpointStamp stamp) {
-        ObjectLog journal = durable.log();
-        CheckpointHeader header = new CheckpointHeader(
-                durable.identity(),
-                journal.declared(),
-                journal.hash(),
-                taken.root(),
-                taken.base(),
-                false,
-                durable.store().failureHistory().failures(),
-                durable.store().failureHistory().millis());
-        List<Integer> types = new ArrayList<>(List.of(CheckpointHeader.TYPE));
-        List<byte[]> all = new ArrayList<>(List.of(stamp == null ? header.bytes() : stamp.behind(header)));
-        taken.records().forEach((type, bytes) -> {
-            types.add(type);
-            all.add(bytes);
-        });
-        return journal.checkpoint(types, all, stamp == null);
     }
 
     /** Reads the records from the last whole state on. */

@@ -1,0 +1,49 @@
+package dev.reknit.runtime.durable.commit;
+
+import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
+import dev.reknit.runtime.durable.format.CheckpointStamp;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.journal.ObjectLog;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Appends checkpoints to the journal, in as many parts as their size requires. */
+public final class CheckpointAppender {
+    private CheckpointAppender() {}
+
+    /**
+     * Appends a checkpoint, and returns the position of its last part.
+     *
+     * @param ofUnit whether it counts only if a transaction commits, whose record then has the time
+     */
+    public static long append(DurableObject durable, EncodedCheckpoint taken, boolean ofUnit) {
+        return append(durable, taken, ofUnit ? null : CheckpointStamp.now(false));
+    }
+
+    /** Appends a copy of a checkpoint that is about to be written to a file, and returns the position for that file. */
+    public static long appendCopy(DurableObject durable, EncodedCheckpoint taken) {
+        return append(durable, taken, CheckpointStamp.now(true));
+    }
+
+    private static long append(DurableObject durable, EncodedCheckpoint taken, @Nullable CheckpointStamp stamp) {
+        ObjectLog journal = durable.log();
+        CheckpointHeader header = new CheckpointHeader(
+                durable.identity(),
+                journal.declared(),
+                journal.hash(),
+                taken.root(),
+                taken.base(),
+                false,
+                durable.store().failureHistory().failures(),
+                durable.store().failureHistory().millis());
+        List<Integer> types = new ArrayList<>(List.of(CheckpointHeader.TYPE));
+        List<byte[]> all = new ArrayList<>(List.of(stamp == null ? header.bytes() : stamp.behind(header)));
+        taken.records().forEach((type, bytes) -> {
+            types.add(type);
+            all.add(bytes);
+        });
+        return journal.checkpoint(types, all, stamp == null);
+    }
+}
