@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.runtime.durable.context.Measures;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.lifecycle.Measures;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,9 @@ package dev.reknit.runtime.durable;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
-import dev.reknit.runtime.durable.checkpoint.CheckpointWriter;
-import dev.reknit.runtime.durable.lifecycle.DurableClass;
+import dev.reknit.runtime.durable.context.CheckpointWriter;
+import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.Durables;
 import dev.reknit.runtime.durable.lifecycle.Handover;
@@ -20,7 +21,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -204,7 +204,7 @@ public final class Checkpoints {
     public static int checkpointAll(List<DurableObject> durables) {
         List<CompletableFuture<@Nullable Void>> under = new ArrayList<>();
         for (DurableObject each : durables) {
-            if (each.state() == DurableObject.State.READY) {
+            if (each.state() == ObjectState.READY) {
                 under.add(each.request(CheckpointReason.ASKED, false));
             }
         }
@@ -406,14 +406,6 @@ public final class Checkpoints {
 
     /** @hidden Internal; not part of the API. */
     public static void join(CompletableFuture<@Nullable Void> future) {
-        CheckpointWriter.await(future);
-        try {
-            future.join();
-        } catch (CompletionException thrown) {
-            if (thrown.getCause() instanceof RuntimeException failure) {
-                throw failure;
-            }
-            throw thrown;
-        }
+        CheckpointWriter.join(future);
     }
 }

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.Handover;
 import dev.reknit.runtime.event.StoreCode;
@@ -73,7 +74,7 @@ public final class Delivery<T> {
     public static List<Delivery<?>> of(DurableObject owner) {
         Object object = owner.object();
         List<Delivery<?>> all = new ArrayList<>();
-        if (object != null && owner.state() == DurableObject.State.READY) {
+        if (object != null && owner.state() == ObjectState.READY) {
             for (String each : owner.type().outboxes().keySet()) {
                 Delivery<?> delivery = owner.type().outbox(object, each).delivery();
                 if (delivery != null) {
@@ -219,7 +220,7 @@ public final class Delivery<T> {
             return null;
         }
         try {
-            next = owner.state() == DurableObject.State.READY ? outbox.next() : null;
+            next = owner.state() == ObjectState.READY ? outbox.next() : null;
             position = owner.journal().last();
             if (next != null && !owner.isSettled()) {
                 var unused = environment.scheduler().schedule(UNSETTLED_NANOS, this::begin);

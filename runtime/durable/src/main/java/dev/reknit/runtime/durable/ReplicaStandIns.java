@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.lifecycle.DurableClass;
+import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.lifecycle.Durables;
 import dev.reknit.runtime.durable.lifecycle.ReplicatedInstances;
 import dev.reknit.runtime.durable.replica.ReplicaImage;

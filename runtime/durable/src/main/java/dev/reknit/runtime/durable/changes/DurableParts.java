@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.changes;
 
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.JournalOwner;
@@ -41,7 +41,7 @@ public final class DurableParts extends StateParts {
 
     @Override
     protected boolean replaysCalls() {
-        return state.durable().effects() == null || state.durable().state() == DurableObject.State.WAITING;
+        return state.durable().effects() == null || state.durable().state() == ObjectState.WAITING;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.encoding.Audit;
@@ -80,7 +81,7 @@ public final class ReflectedWrites {
      */
     public boolean findsAny(boolean last) {
         DurableObject durable = state.durable();
-        return durable.state() == DurableObject.State.READY
+        return durable.state() == ObjectState.READY
                 && !durable.lock().isHeldByCurrentThread()
                 && durable.betweenCalls(() -> {
                     beforeFile(last);
@@ -175,7 +176,7 @@ public final class ReflectedWrites {
 
     /** The timer does not keep the object: one that nobody refers to is let go within seconds. */
     private synchronized void later() {
-        if (timer == null && state.durable().state() == DurableObject.State.READY) {
+        if (timer == null && state.durable().state() == ObjectState.READY) {
             WeakReference<ReflectedWrites> weak = new WeakReference<>(this);
             DurableStore store = state.durable().store();
             try {

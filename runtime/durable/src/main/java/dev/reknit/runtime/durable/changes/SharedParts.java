@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.changes;
 
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.event.StoreCode;
@@ -124,7 +125,7 @@ public final class SharedParts {
         DurableObject own = state.durable();
         DurableObject other = sharer.durable();
         if (DurableObject.of(part) == null
-                && other.state() == DurableObject.State.READY
+                && other.state() == ObjectState.READY
                 && own.store().isFirst(List.of(own.type().type(), other.type().type(), part.getClass()))) {
             var unused = other.store().submit(() -> {
                 // With both locks, since the part may move again between two searches. Skipped if calls keep either
@@ -138,6 +139,6 @@ public final class SharedParts {
 
     /** A removed or released object may still refer to a part, but does not save it. */
     private static boolean has(DurableObject durable, Object part) {
-        return durable.state() == DurableObject.State.READY && durable.unsaved().has(part);
+        return durable.state() == ObjectState.READY && durable.unsaved().has(part);
     }
 }

@@ -5,6 +5,7 @@ import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
 import dev.reknit.runtime.durable.checkpoint.LogCheckpoint;
 import dev.reknit.runtime.durable.checkpoint.LogVolume;
 import dev.reknit.runtime.durable.commit.RedoJournal;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.replica.ReplicaDrift;
@@ -204,7 +205,7 @@ public final class UnsavedState implements ObjectTable.Listener {
 
     @Override
     public boolean isClosed() {
-        return durable.state() == DurableObject.State.CLOSED;
+        return durable.state() == ObjectState.CLOSED;
     }
 
     public SharedParts shared() {

@@ -9,6 +9,7 @@ import dev.reknit.runtime.durable.changes.ChangedParts;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.commit.CheckpointAppender;
 import dev.reknit.runtime.durable.commit.RedoJournal;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
@@ -93,7 +94,7 @@ public final class CheckpointTask {
      * @throws dev.reknit.runtime.store.StoreException if it cannot be written
      */
     public void run() {
-        if (durable.state() != DurableObject.State.READY) {
+        if (durable.state() != ObjectState.READY) {
             checkHandedOver();
             return;
         }
@@ -107,7 +108,7 @@ public final class CheckpointTask {
         if (!waitForCalls()) {
             throw busy();
         }
-        if (durable.state() != DurableObject.State.READY) { // The call that was waited for may have closed it.
+        if (durable.state() != ObjectState.READY) { // The call that was waited for may have closed it.
             durable.lock().unlock();
             checkHandedOver();
             return;
@@ -180,7 +181,7 @@ public final class CheckpointTask {
     /** Throws for an object that is not ready, unless a handover has saved it since the request. */
     private void checkHandedOver() {
         if (!durable.origin().comesBack()
-                || durable.state() != DurableObject.State.CLOSED
+                || durable.state() != ObjectState.CLOSED
                 || store.store().failure() != null) {
             throw new IllegalStateException("No checkpoint of " + durable + " is written: " + durable.ending());
         }

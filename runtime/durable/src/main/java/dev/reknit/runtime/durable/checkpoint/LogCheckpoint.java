@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.checkpoint;
 
 import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.state.UndoLog;
 
@@ -69,7 +70,7 @@ public final class LogCheckpoint {
             return false;
         }
         try {
-            return durable.state() == DurableObject.State.READY
+            return durable.state() == ObjectState.READY
                     && replacesFile(durable, CheckpointReason.RELEASED, false)
                     && write(durable, true);
         } finally {

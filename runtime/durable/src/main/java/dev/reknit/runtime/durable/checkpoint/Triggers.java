@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.checkpoint;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.context.YoungDaly;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.lang.ref.Reference;

@@ -5,6 +5,7 @@ import dev.reknit.runtime.durable.changes.ChangedParts;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
 import dev.reknit.runtime.durable.commit.CheckpointAppender;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.CallJournal;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.state.UndoLog;
@@ -121,7 +122,7 @@ public final class CommandJournal implements CallJournal {
         if (durable.unsaved().calls().doubts().take()
                 && settled
                 && durable.replicas() == null
-                && durable.state() == DurableObject.State.READY) {
+                && durable.state() == ObjectState.READY) {
             try {
                 logChanges(log);
                 durable.journal().belongsToCall();

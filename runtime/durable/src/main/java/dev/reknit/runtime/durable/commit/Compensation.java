@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.runtime.durable.changes.ChangedParts;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.UndoLog;
@@ -42,7 +43,7 @@ final class Compensation implements Runnable {
 
     private void commitAndUnlock() {
         try {
-            if (durable.state() == DurableObject.State.READY) {
+            if (durable.state() == ObjectState.READY) {
                 durable.unsaved().restored(restored);
                 journal.flush();
                 long position = durable.log().last();

@@ -7,6 +7,7 @@ import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.durable.Delivery;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateImage;
@@ -60,7 +61,7 @@ public final class InDoubtUnit {
 
     /** Throws for an object in doubt: the next one with its key would miss the outcome. */
     public static void checkReleasable(DurableObject durable) {
-        if (durable.state() == DurableObject.State.IN_DOUBT) {
+        if (durable.state() == ObjectState.IN_DOUBT) {
             throw new StoreException(durable + " cannot be released: " + durable.ending() + ".", null);
         }
     }
@@ -132,7 +133,7 @@ public final class InDoubtUnit {
         try {
             durable.setInDoubt(null);
             durable.origin().resolved();
-            if (isKept && durable.state() == DurableObject.State.READY) {
+            if (isKept && durable.state() == ObjectState.READY) {
                 durable.unsaved().renewed();
                 if (object.committed != null) {
                     object.committed.fill(object.self);

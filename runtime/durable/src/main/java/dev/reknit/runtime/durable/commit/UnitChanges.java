@@ -4,6 +4,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.event.AtomicEvent;
 import dev.reknit.runtime.state.ChangedObjects;
@@ -64,7 +65,7 @@ public final class UnitChanges implements ChangedObjects {
         List<DurableObject> changed = new ArrayList<>(found.locked);
         changed.retainAll(found.changed);
         for (DurableObject each : changed) {
-            if (each.state() != DurableObject.State.READY) {
+            if (each.state() != ObjectState.READY) {
                 throw new IllegalStateException(
                         unit + " was rolled back: it has changed " + each + ", which is not saved: " + each.ending());
             }
@@ -132,7 +133,7 @@ public final class UnitChanges implements ChangedObjects {
     private void joinThoseThatMayHaveNew() {
         for (DurableObject each : locked) {
             if (!changed.contains(each)
-                    && each.state() == DurableObject.State.READY
+                    && each.state() == ObjectState.READY
                     && !each.store().isOfOneObject()
                     && each.unsaved().mayHaveNew()) {
                 unit.join(new StoreParticipant(each.store())).add(each);

@@ -53,7 +53,9 @@ final class CompactionPoint {
             try {
                 durable.store()
                         .writer()
-                        .run(durable, new CheckpointTask(durable, self, CheckpointReason.LOG_SIZE, false)::run);
+                        .run(
+                                durable.context(),
+                                new CheckpointTask(durable, self, CheckpointReason.LOG_SIZE, false)::run);
             } catch (FaultToleranceException | IllegalStateException reported) {
                 // Its records are carried.
             }

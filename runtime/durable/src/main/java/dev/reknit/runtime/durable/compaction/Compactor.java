@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.compaction;
 
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.context.StoreExtension;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NestedRecoveries;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A crash is harmless at each step: the pack becomes durable, the log announces it, the merged packs are deleted,
  * and the log is pruned.
  */
-public final class Compactor {
+public final class Compactor implements StoreExtension {
     private static final long DEFAULT_LOG_BYTES = 64 << 20;
     private static final long MIN_LOG_BYTES = 1 << 10;
 
@@ -78,6 +79,11 @@ public final class Compactor {
         }
         logGrew();
         indexGrew();
+    }
+
+    @Override
+    public boolean boundsJournal() {
+        return isEnabled();
     }
 
     public boolean isEnabled() {
@@ -192,6 +198,7 @@ public final class Compactor {
     }
 
     /** Rewrites the packs without any trace of some removed objects. For the thread that writes checkpoints. */
+    @Override
     public void erase(Set<Identity> identities) {
         cleanUp();
         Packs before = store.contents().leases().current();

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.checkpoint.Hold;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.FormerNameResolver;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.ref.ReferenceQueue;
@@ -93,7 +94,14 @@ public final class Claims {
             if (!isFree && activation != null && front != null && !deleted.containsKey(identity)) {
                 activation.lostTo(front);
             }
-            return isFree && !deleted.containsKey(identity) ? mine : other;
+            if (!isFree || deleted.containsKey(identity)) {
+                return other;
+            }
+            if (living != null) {
+                living.context().holdsIdentity(false);
+            }
+            durable.context().holdsIdentity(true);
+            return mine;
         });
         return there == mine ? null : own;
     }
@@ -128,6 +136,7 @@ public final class Claims {
 
     /** An object gives up its identity, or was not constructed after all. */
     void leave(DurableObject durable) {
+        durable.context().holdsIdentity(false);
         durables.computeIfPresent(durable.identity(), (identity, there) -> there.refersTo(durable) ? null : there);
     }
 
@@ -171,7 +180,7 @@ public final class Claims {
         for (Identity each : identities) {
             if (deleted.containsKey(each)) {
                 DurableObject durable = alive(each);
-                if (durable == null || durable.state() == DurableObject.State.CLOSED) {
+                if (durable == null || durable.state() == ObjectState.CLOSED) {
                     durables.remove(each);
                 }
                 free.add(deleted.remove(each));

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.Delivery;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.DurableParts;
@@ -17,6 +16,11 @@ import dev.reknit.runtime.durable.commit.InDoubtUnit;
 import dev.reknit.runtime.durable.commit.RedoJournal;
 import dev.reknit.runtime.durable.commit.ReferredObjects;
 import dev.reknit.runtime.durable.commit.TakenBackParts;
+import dev.reknit.runtime.durable.context.CheckpointWriter;
+import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.Measures;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.replica.ReplicaSet;
 import dev.reknit.runtime.encoding.Settling;
@@ -33,12 +37,10 @@ import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.ref.Reference;
-import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -47,58 +49,24 @@ import org.jspecify.annotations.Nullable;
  * One durable object, from its construction on, and the root of all that the runtime knows about it. The object
  * refers to this through its lock; this refers to the object weakly.
  *
- * <p>Its {@link State} only moves forward:
- *
- * <pre>
- * WAITING --recover--&gt; READY --release, delete, close--&gt; CLOSED
- *    +-----------------------&gt; FAILED ----------------------^
- * </pre>
- *
- * <p>Invariants:
- *
- * <ul>
- *   <li>Journaled and atomic calls commit, and checkpoints are taken, only while it is {@code READY}. So a state that was
- *       not recovered never replaces the saved one.
- *   <li>A store has at most one {@code READY} object with an identity; see {@link Claims}.
- *   <li>Its records are appended with its lock held, and awaited after the outermost call has released that.
- *   <li>While it has changes that the store lacks, the {@link Hold} or the {@link Triggers} keep the object reachable.
- *   <li>Older checkpoints are pruned only for one that was taken while it was {@linkplain #isSettled settled}.
- * </ul>
- *
  * <p>Guarded by the object's lock, unless stated otherwise.
  */
 public final class DurableObject implements JournalOwner {
-    /** What is said of {@link State#WAITING}. */
-    public static final String NOT_RECOVERED =
-            "its saved state was not recovered yet. Call Checkpoints.recover with it first";
-
-    /** What is said of {@link State#FAILED}. */
-    public static final String FAILED =
-            "recovery failed, so writes are disabled to protect the stored state. Fix the cause of the"
-                    + " earlier StateRecoveryException, then construct the object again";
 
     private static final long LONGEST_LOOK_MILLIS = 100;
 
     /** So many records of the log are read again in no time. */
     private static final long FAR_BEHIND = 1_000;
 
-    /** Of an object with replicas, the one that has this place now. */
-    private volatile WeakReference<Object> object;
-
-    private final InstanceLock lock;
-    private final DurableClass type;
-    private final Identity identity;
+    private final ObjectContext context;
     private final DurableStore store;
-    private final Journal journal;
 
     private CallJournal calls;
 
-    private final StateTypes types;
     private final Triggers triggers;
-    private final Measures measures;
     private final EarlyReads earlyReads;
-    private final Hold hold = new Hold(this);
-    private final TakenBackParts takenBackParts = new TakenBackParts(this);
+    private final Hold hold;
+    private final TakenBackParts takenBackParts;
     private final ReferredObjects referred = new ReferredObjects(this);
     private final ObjectOrigin origin;
 
@@ -122,31 +90,6 @@ public final class DurableObject implements JournalOwner {
     /** Whether a call has changed anything since it was recovered. */
     private boolean used;
 
-    /** Why it is closed. */
-    private volatile String ending = "";
-
-    /** How many calls have ended within calls on other objects that go on. */
-    private final AtomicInteger unsettled = new AtomicInteger();
-
-    /** Whether one of those calls has no {@code Compensation}. */
-    private boolean uncompensated;
-
-    private volatile State state = State.WAITING;
-
-    /** Where it stands between construction and the end of the program. */
-    public enum State {
-        /** Its saved state was not asked for yet. */
-        WAITING,
-        /** It is as it was saved, and what changes from now on is saved. */
-        READY,
-        /** It rejects changes until an {@link InDoubtUnit} is resolved. */
-        IN_DOUBT,
-        /** Its saved state could not be recovered; nothing is saved, so that what there is stays. */
-        FAILED,
-        /** It was released, or its store was closed. */
-        CLOSED
-    }
-
     /**
      * Creates what belongs to an object that was just constructed.
      *
@@ -163,16 +106,13 @@ public final class DurableObject implements JournalOwner {
             DurableStore store,
             boolean made,
             @Nullable StateTypes known) {
-        this.origin = new ObjectOrigin(this, made);
-        this.object = new WeakReference<>(object);
-        this.lock = InstanceLock.of(object);
-        this.type = type;
-        this.identity = identity;
+        StateTypes types = known != null ? known : type.types().with(new References(this));
+        this.context = new ObjectContext(object, type, identity, store.context(), types, this::stop);
         this.store = store;
-        this.measures = new Measures(store.meters());
+        this.origin = new ObjectOrigin(this, made);
+        this.hold = new Hold(this);
+        this.takenBackParts = new TakenBackParts(this);
         this.earlyReads = new EarlyReads(this, store.store());
-        this.journal = new Journal(store.store(), store.index(), identity.name(), identity.key(), type.methods());
-        this.types = known != null ? known : type.types().with(new References(this));
         this.triggers = new Triggers(this, store.environment());
         this.unsaved = new UnsavedState(this);
         this.calls = known == null && type.logsEffects() ? new RedoJournal(this) : new CommandJournal(this);
@@ -191,14 +131,14 @@ public final class DurableObject implements JournalOwner {
      * @param names that its state was saved under before it had this one
      */
     void listen(List<String> names) {
-        lock.listener(this);
-        lock.refuse(null); // A superclass may not have known of this one.
+        context.lock().listener(this);
+        context.lock().refuse(null); // A superclass may not have known of this one.
         past = names;
     }
 
     /** Leaves the object as it was constructed, until its saved state is asked for. */
     void waitForRecovery() {
-        journal.close(NOT_RECOVERED);
+        context.awaitRecovery();
     }
 
     /**
@@ -208,9 +148,9 @@ public final class DurableObject implements JournalOwner {
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be read; the same
      */
     public void recover(Object self) {
-        lock.lock();
+        context.lock().lock();
         try {
-            if (state != State.WAITING) {
+            if (context.state() != ObjectState.WAITING) {
                 return;
             }
 
@@ -232,44 +172,42 @@ public final class DurableObject implements JournalOwner {
             if (acts && calls instanceof RedoJournal redo && recovery.hasReplayed()) {
                 redo.supersedeCommands();
             }
-            moveTo(State.READY);
+            context.recovered();
             store.recovered(this);
-            if (state == State.READY) {
-                journal.open();
-            }
             if (acts) {
-                type.outboxes().keySet().forEach(each -> type.outbox(self, each).open(this, self, each));
+                context.type()
+                        .outboxes()
+                        .keySet()
+                        .forEach(each -> context.type().outbox(self, each).open(this, self, each));
             }
             if (replicas != null) {
                 replicas.recovered(recovery.foundAny());
             }
         } catch (Throwable failure) {
-            moveTo(State.FAILED);
-            journal.close("its saved state could not be recovered: " + failure.getMessage());
+            context.recoveryFailed(failure);
             throw failure;
         } finally {
-            lock.unlock();
+            context.lock().unlock();
         }
     }
 
     @Override
     public void committed(UndoLog log, int from, boolean settled) {
         if (!settled) {
-            uncompensated = hasUncompensatedChanges() || !log.isCommitted();
-            unsettled.incrementAndGet();
+            context.endedUnsettled(log.isCommitted());
         }
         if (calls.callEnded(log, from, settled)) {
             earlyReads.changed();
             if (unsaved.isOnlyHere()) {
-                measures.changed();
+                context.measures().changed();
             } else {
-                measures.logged();
+                context.measures().logged();
             }
-            if (state == State.READY) {
+            if (context.state() == ObjectState.READY) {
                 used = true;
                 pullTriggers(true);
-            } else if (state == State.CLOSED && unsaved.isOnlyHere()) {
-                store.tellLate(this);
+            } else if (context.state() == ObjectState.CLOSED && unsaved.isOnlyHere()) {
+                context.store().reportLateChange(context);
             }
         }
     }
@@ -312,6 +250,7 @@ public final class DurableObject implements JournalOwner {
     /** Is the place of the primary of some replicas. Called before others know the object. */
     public void lead(ReplicaSet all) {
         replicas = all;
+        context.replicatedBehind(all::front);
         calls = new CommandJournal(this);
     }
 
@@ -322,26 +261,26 @@ public final class DurableObject implements JournalOwner {
 
     /** Creates the place of a standby, which can be recovered as this object is, but has no claim to the identity and never writes. */
     public DurableObject standby(Object replica, String whyClosed) {
-        DurableObject standby = new DurableObject(replica, type, identity, store, false, types);
+        DurableObject standby = new DurableObject(replica, type(), identity(), store, false, types());
         standby.listen(past);
-        standby.journal.close(whyClosed);
+        standby.journal().close(whyClosed);
         return standby;
     }
 
     /** Has the objects of two places change them. Locks and journals stay with the places; this thread holds both locks. */
     public void exchange(DurableObject other) {
-        WeakReference<Object> ownObject = object;
+        context.exchangeObjects(other.context);
         UnsavedState ownState = unsaved;
-        take(other.object, other.unsaved);
-        other.take(ownObject, ownState);
+        take(other.unsaved);
+        other.take(ownState);
     }
 
-    private void take(WeakReference<Object> replica, UnsavedState itsState) {
-        object = replica;
+    private void take(UnsavedState itsState) {
+
         unsaved = itsState;
         itsState.passTo(this);
         commands().replaced();
-        ((Tracked) Objects.requireNonNull(replica.get())).reknit$lock(lock);
+        ((Tracked) Objects.requireNonNull(object())).reknit$lock(lock());
     }
 
     /** Forgets what is known of the state of a standby, which is about to get another. */
@@ -352,47 +291,41 @@ public final class DurableObject implements JournalOwner {
 
     /** What the program knows as the object: the front of replicas, or else {@link #object}. */
     public @Nullable Object front() {
-        return replicas == null ? object() : replicas.front();
+        return context.front();
     }
 
     // ---- atomic units
 
     /** The unit is in the log. */
     public void changedByUnit() {
-        measures.changed();
+        context.measures().changed();
         used = true;
         pullTriggers(true);
     }
 
     /** Closes the object and rejects all changes, since its state in memory may not be the saved one. */
     public void doubt(String why) {
-        fence(why);
-        end(why);
+        context.fenceAndClose(why);
     }
 
-    /** Suspends it for a reason, or resumes it for null. The caller holds its lock. */
-    public synchronized void setInDoubt(@Nullable String why) {
-        if (state == (why == null ? State.IN_DOUBT : State.READY)) {
-            state = why == null ? State.READY : State.IN_DOUBT;
-            ending = why == null ? "" : why;
-            fence(why);
-        }
+    public void setInDoubt(@Nullable String why) {
+        context.setInDoubt(why);
     }
 
     /** Something was written outside of calls. Called by any thread. */
     public void changedOutside() {
-        measures.changed();
-        if (state == State.READY) {
+        context.measures().changed();
+        if (context.state() == ObjectState.READY) {
             pullTriggers(false);
-        } else if (state == State.CLOSED) {
-            store.tellLate(this);
+        } else if (context.state() == ObjectState.CLOSED) {
+            context.store().reportLateChange(context);
         }
     }
 
     /** Compares what was handed out, as the next journaled call would; false if calls leave no time for that. */
     public boolean lookAtHandedOut() {
         return betweenCalls(() -> {
-            if (state == State.READY) {
+            if (context.state() == ObjectState.READY) {
                 unsaved.lookAtHandedOutLater();
             }
             return true;
@@ -402,7 +335,7 @@ public final class DurableObject implements JournalOwner {
     /** Does something with the lock; false if calls leave no time for that. */
     public boolean betweenCalls(BooleanSupplier look) {
         try {
-            if (!lock.tryLock(LONGEST_LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (!context.lock().tryLock(LONGEST_LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
                 return false;
             }
         } catch (InterruptedException kept) {
@@ -412,13 +345,13 @@ public final class DurableObject implements JournalOwner {
         try {
             return unsaved.unmarked().read(look);
         } finally {
-            lock.unlock();
+            context.lock().unlock();
         }
     }
 
     /** Looks once more at what a checkpoint has, a little at a time, so that no call waits long. Ends where one takes long itself; the next checkpoint goes on. */
     public void lookAgain() {
-        while (betweenCalls(() -> state == State.READY && unsaved.lookAgain())) {}
+        while (betweenCalls(() -> context.state() == ObjectState.READY && unsaved.lookAgain())) {}
     }
 
     @Override
@@ -493,23 +426,23 @@ public final class DurableObject implements JournalOwner {
 
     @Override
     public void settled() {
-        unsettled.decrementAndGet();
+        context.settled();
     }
 
     /** Whether nothing that was changed can be taken back any more by a call around that on another object. */
     public boolean isSettled() {
-        return unsettled.get() == 0;
+        return context.isSettled();
     }
 
     /** Returns whether such a call may roll back changes without naming the restored parts. */
     public boolean hasUncompensatedChanges() {
-        return uncompensated && !isSettled();
+        return context.hasUncompensatedChanges();
     }
 
     @Override
     public void takenBack() {
         unsaved.takenBack();
-        measures.changed();
+        context.measures().changed();
     }
 
     public TakenBackParts takenBackParts() {
@@ -522,11 +455,11 @@ public final class DurableObject implements JournalOwner {
      * @param needed whether to write one even if nothing was changed since the last
      */
     public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean needed) {
-        Object self = object.get();
+        Object self = context.object();
         if (self == null || !needed && !used && store.store().isStandby()) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<@Nullable Void> written = store.writer().submit(this, () -> {
+        CompletableFuture<@Nullable Void> written = store.writer().submit(context, () -> {
             new CheckpointTask(this, self, reason, needed).run();
             Reference.reachabilityFence(self);
         });
@@ -546,24 +479,24 @@ public final class DurableObject implements JournalOwner {
      * @throws RuntimeException what keeps it from being saved; it is as it was then
      */
     public void release(Object self) {
-        String why = identity + " was released; construct another object to continue from its saved state";
+        String why = context + " was released; construct another object to continue from its saved state";
         List<Delivery<?>> deliveries = Delivery.of(this);
         deliveries.forEach(Delivery::await);
-        fence(why);
+        context.fence(why);
         InDoubtUnit.checkReleasable(this);
         try {
             if (LogCheckpoint.tryNow(this)) {
-                store.store().awaitDurable(journal.last());
-            } else if (state == State.READY
+                store.store().awaitDurable(context.journal().last());
+            } else if (context.state() == ObjectState.READY
                     && (hold.isHolding()
                             || unsaved.mayHaveChanged()
                             || isFarBehind()
                             || isRequested()
                             || unsaved.reflected().findsAny(true))) {
-                Checkpoints.join(request(CheckpointReason.RELEASED, false));
+                CheckpointWriter.join(request(CheckpointReason.RELEASED, false));
             }
         } catch (Throwable unsaved) {
-            fence(null);
+            context.fence(null);
             throw unsaved;
         }
         end(why);
@@ -574,26 +507,15 @@ public final class DurableObject implements JournalOwner {
 
     /** Is about to be deleted for good: nothing changes it any more. Waits for a call that goes on. */
     void delete() {
-        String why = identity + " was deleted; construct another object to start from the initial state";
-        fence(why);
-        end(why);
+        String why = context + " was deleted; construct another object to start from the initial state";
+        context.fenceAndClose(why);
     }
 
     /** Whether the next object with its identity would have to read much of the log. */
     private boolean isFarBehind() {
         StoredCheckpoint newest = base;
-        return journal.last() - (newest == null ? 0 : newest.position()) > FAR_BEHIND && measures.changes() > 0;
-    }
-
-    private void fence(@Nullable String why) {
-        lock.refuse(why);
-        if (why != null) {
-            journal.close(why);
-        } else if (state == State.READY) {
-            journal.open();
-        } else {
-            journal.close(NOT_RECOVERED);
-        }
+        return context.journal().last() - (newest == null ? 0 : newest.position()) > FAR_BEHIND
+                && context.measures().changes() > 0;
     }
 
     public ReferredObjects referred() {
@@ -627,7 +549,7 @@ public final class DurableObject implements JournalOwner {
     /** Writes to the log what its constructor has made, unless that was done; false if a call on it goes on, or may be taken back. */
     public boolean saveConstructed() {
         return !isOnlyConstructed()
-                || (!lock.isHeldByCurrentThread()
+                || (!context.lock().isHeldByCurrentThread()
                         && betweenCalls(() -> {
                             if (isSettled() && isOnlyConstructed()) {
                                 unsaved.logConstructed(calls::flush);
@@ -638,57 +560,50 @@ public final class DurableObject implements JournalOwner {
 
     @Override
     public @Nullable String key() {
-        return identity.key();
+        return context.identity().key();
     }
 
     @Override
     public @Nullable String whyNotMade() {
-        return References.constructor(type.type()) == null ? References.WHY : null;
+        return References.constructor(context.type().type()) == null ? References.WHY : null;
     }
 
     /** The store is closed. */
     public void close() {
         end("its store was closed");
-        journal.close("store " + store + " was closed");
+        context.journal().close("store " + store + " was closed");
     }
 
-    /** Closes the object; {@code why} is a clause for messages. */
     void end(String why) {
-        ending = why;
-        moveTo(State.CLOSED);
+        context.close(why);
+    }
+
+    private void stop() {
         triggers.stop();
         hold.end();
         unsaved.reflected().end();
-        journal.close(why);
     }
 
-    /** A store may be closed while the object is recovered, so a late transition is ignored. */
-    private synchronized void moveTo(State next) {
-        if (next.compareTo(state) > 0) {
-            state = next;
-        }
+    public ObjectContext context() {
+        return context;
     }
 
-    /** Whether its changes are saved: it has its state, and is no standby. */
     public boolean saves() {
-        return state == State.READY
-                && !store.store().isStandby()
-                && store.claims().alive(identity) == this;
+        return context.saves();
     }
 
-    /** Returns why it is not ready, as a clause. */
     public String ending() {
-        return state == State.WAITING ? NOT_RECOVERED : state == State.FAILED ? FAILED : ending;
+        return context.ending();
     }
 
     @Override
     public boolean isOf(Object other) {
-        boolean is = object.get() == other || (replicas != null && replicas.front() == other);
+        boolean is = context.object() == other || (replicas != null && replicas.front() == other);
         if (!is) {
             Durables.of(store.environment())
                     .tellNotDurable(
                             other.getClass(),
-                            "has an object that is a copy of " + identity
+                            "has an object that is a copy of " + context
                                     + ", created without a constructor, such as a test spy; use the object itself,"
                                     + " or construct another");
         }
@@ -697,11 +612,11 @@ public final class DurableObject implements JournalOwner {
 
     @Override
     public Journal journal() {
-        return journal;
+        return context.journal();
     }
 
     public ObjectLog log() {
-        return journal.log();
+        return context.journal().log();
     }
 
     public CallJournal calls() {
@@ -719,15 +634,15 @@ public final class DurableObject implements JournalOwner {
     }
 
     public InstanceLock lock() {
-        return lock;
+        return context.lock();
     }
 
     public DurableClass type() {
-        return type;
+        return context.type();
     }
 
     public Identity identity() {
-        return identity;
+        return context.identity();
     }
 
     public DurableStore store() {
@@ -735,19 +650,19 @@ public final class DurableObject implements JournalOwner {
     }
 
     public StateTypes types() {
-        return types;
+        return context.types();
     }
 
     public Measures measures() {
-        return measures;
+        return context.measures();
     }
 
     public Triggers triggers() {
         return triggers;
     }
 
-    public State state() {
-        return state;
+    public ObjectState state() {
+        return context.state();
     }
 
     public Hold hold() {
@@ -756,12 +671,12 @@ public final class DurableObject implements JournalOwner {
 
     /** Whether nobody refers to the object any more, as far as the garbage collector has looked. */
     public boolean isGone() {
-        return object.refersTo(null);
+        return context.isGone();
     }
 
     /** The object; null if nobody else refers to it any more. */
     public @Nullable Object object() {
-        return object.get();
+        return context.object();
     }
 
     public UnsavedState unsaved() {
@@ -791,6 +706,6 @@ public final class DurableObject implements JournalOwner {
 
     @Override
     public String toString() {
-        return identity.toString();
+        return context.identity().toString();
     }
 }

@@ -3,14 +3,16 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.BackupSchedule;
-import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.ReflectedWrites;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
-import dev.reknit.runtime.durable.checkpoint.CheckpointWriter;
-import dev.reknit.runtime.durable.checkpoint.Hold;
 import dev.reknit.runtime.durable.commit.SharedUnits;
 import dev.reknit.runtime.durable.compaction.Compactor;
+import dev.reknit.runtime.durable.context.CheckpointWriter;
+import dev.reknit.runtime.durable.context.FailureHistory;
+import dev.reknit.runtime.durable.context.ObjectState;
+import dev.reknit.runtime.durable.context.SerialExecutor;
+import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.format.CheckpointIndex;
 import dev.reknit.runtime.durable.format.FormerNameResolver;
@@ -20,7 +22,6 @@ import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
-import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.metrics.StoreMeters;
 import dev.reknit.runtime.store.Flaw;
@@ -39,9 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +55,7 @@ public final class DurableStore implements Viewed {
 
     private static final long BEAN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private final StoreContext context;
     private final String name;
     private final Store store;
     private final Environment environment;
@@ -66,20 +66,12 @@ public final class DurableStore implements Viewed {
     private final FormerNameResolver resolver;
     private final Compactor compactor = new Compactor(this);
     private final SharedUnits units;
-    private final FailureHistory failureHistory;
     private final LoggedLifetimes lifetimes;
-    private final StoreMeters meters;
     private final Claims claims;
     private final UnclaimedNames unclaimed = new UnclaimedNames(this);
 
-    /** What refers to changed objects, and is referred to here. */
-    private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
-
     private final CheckpointWriter writer;
     private final AtomicInteger users = new AtomicInteger();
-    private final AtomicBoolean toldOfEnd = new AtomicBoolean();
-    private final Set<Object> subjects;
-    private final Map<Class<?>, String> reflected;
 
     /** Null unless this is the store of one object of a shared store. */
     private final @Nullable SharedObjects shared;
@@ -90,43 +82,46 @@ public final class DurableStore implements Viewed {
     private int unprunedCheckpoints;
 
     private volatile @Nullable BackupSchedule backups;
-    /** A store that is opened while the JVM exits has no hook that would save its objects later. */
-    private volatile boolean ending = ExitHook.isExiting();
-
-    private volatile boolean closed;
 
     private DurableStore(String name, Store store, Environment environment, @Nullable SharedObjects shared) {
         this.shared = shared;
-        this.subjects = shared != null ? shared.subjects() : ConcurrentHashMap.newKeySet();
-        this.reflected = shared != null ? shared.reflected() : new ConcurrentHashMap<>();
+        this.writer = shared != null
+                ? new CheckpointWriter(new SerialExecutor(SharedObjects.CHECKPOINTS))
+                : new CheckpointWriter(name);
+        StoreContext.Monitoring monitoring =
+                shared != null ? shared.monitoring() : monitoring(name, store, environment);
+        this.context = new StoreContext(name, store, environment, writer, monitoring, shared != null);
         this.name = name;
         this.store = store;
         this.environment = environment;
-        this.contents = new StoreIndex(store);
+        this.contents = context.contents();
         this.index = contents.log();
         this.checkpointIndex = contents.files();
         this.directory = contents.directory();
         this.resolver = contents.resolver();
         this.claims = new Claims(resolver);
         this.units = new SharedUnits(name, store, index);
-        this.failureHistory = new FailureHistory(environment.clock());
+
         this.lifetimes = new LoggedLifetimes(store, environment);
-        this.meters = shared != null
-                ? shared.meters()
-                : new StoreMeters(
-                        environment.metrics(),
-                        name,
-                        () -> !closed && !store.isStandby() && store.failure() != null ? 1 : 0,
-                        () -> !closed && store.outage() != null ? 1 : 0,
-                        () -> closed ? 0 : durables().size(),
-                        () -> closed
-                                ? 0
-                                : durables().stream()
-                                        .mapToLong(each -> each.measures().changes())
-                                        .sum());
-        this.writer = shared != null
-                ? new CheckpointWriter(new SerialExecutor(SharedObjects.CHECKPOINTS))
-                : new CheckpointWriter(name);
+        context.extend(compactor);
+    }
+
+    private StoreContext.Monitoring monitoring(String name, Store store, Environment environment) {
+        return new StoreContext.Monitoring(new StoreMeters(
+                environment.metrics(),
+                name,
+                () -> !isClosed() && !store.isStandby() && store.failure() != null ? 1 : 0,
+                () -> !isClosed() && store.outage() != null ? 1 : 0,
+                () -> isClosed() ? 0 : durables().size(),
+                () -> isClosed()
+                        ? 0
+                        : durables().stream()
+                                .mapToLong(each -> each.measures().changes())
+                                .sum()));
+    }
+
+    public StoreContext context() {
+        return context;
     }
 
     /**
@@ -158,7 +153,7 @@ public final class DurableStore implements Viewed {
 
     /** What is counted and measured of all its objects. */
     StoreMeters meters() {
-        return meters;
+        return context.meters();
     }
 
     /** Tells that it was opened, and shows it to JMX, a second later, so that it costs no start-up of a program that ends at once. */
@@ -180,10 +175,11 @@ public final class DurableStore implements Viewed {
 
     private void look() {
         long start = environment.clock().nanoTime();
-        contents.build(file -> failureHistory.take(file.header(), file.position()), (position, type, data) -> {
-            failureHistory.read(position, type, data.duplicate());
-            lifetimes.read(position, type, data);
-        });
+        contents.build(
+                file -> context.failureHistory().take(file.header(), file.position()), (position, type, data) -> {
+                    context.failureHistory().read(position, type, data.duplicate());
+                    lifetimes.read(position, type, data);
+                });
         List<Flaw> missingPacks = contents.finder().missing();
         if (!missingPacks.isEmpty()) {
             throw new StoreCorruptException(store.toString(), missingPacks.get(0));
@@ -194,7 +190,7 @@ public final class DurableStore implements Viewed {
         if (!store.isStandby()) {
             directory.complete(store, checkpointIndex);
             if (shared == null) { // Loading and releasing an object write nothing.
-                failureHistory.begin(store);
+                context.failureHistory().begin(store);
             }
 
             if (contents.finder().isAny()) {
@@ -245,7 +241,7 @@ public final class DurableStore implements Viewed {
             claims.free(identities);
             throw notBegun;
         }
-        Checkpoints.join(deleted);
+        CheckpointWriter.join(deleted);
     }
 
     private void tell(MissingCheckpoint missing) {
@@ -339,7 +335,7 @@ public final class DurableStore implements Viewed {
         units.carry(before, Durables.of(environment)::known);
         lifetimes.carry(before);
         directory.carryPast(store, before);
-        failureHistory.carry(store);
+        context.failureHistory().carry(store);
         store.prune(before);
     }
 
@@ -359,18 +355,15 @@ public final class DurableStore implements Viewed {
         return end;
     }
 
-    /** A checkpoint could not be written. That the store has ended is told once. */
     public void failed(DurableObject durable, Throwable failure) {
-        if (store.failure() == null || !toldOfEnd.getAndSet(true)) {
-            environment.publish(new CheckpointEvent.Failed(durable.toString(), name, failure));
-        }
+        context.failed(durable.context(), failure);
     }
 
     /** The program ends: writes checkpoints of what was changed. Objects stay as they are, for calls may go on until the process is gone. */
     synchronized void end() {
-        if (!closed) {
+        if (!isClosed()) {
             compactor.stop();
-            ending = true;
+            context.markEnding();
             saveChanged();
             try {
                 endRun(Durability.SYNC); // Makes safe what comes before, too.
@@ -386,13 +379,13 @@ public final class DurableStore implements Viewed {
 
     /** Whether the program ends, so that whatever is changed has to be saved at once. */
     boolean isEnding() {
-        return ending;
+        return context.isEnding();
     }
 
     /** Writes checkpoints of what was changed, and lets go of the store, which is about to be closed. */
     public synchronized void close() {
         compactor.stop();
-        closed = true;
+        context.markClosed();
         environment.states().removeNamed(name, DurableStore.class, this);
         saveChanged();
         durables().forEach(DurableObject::close);
@@ -414,7 +407,7 @@ public final class DurableStore implements Viewed {
     private void endRun(Durability durability) {
         if (shared == null && store.failure() == null) {
             lifetimes.end();
-            failureHistory.end(store, durability);
+            context.failureHistory().end(store, durability);
         }
     }
 
@@ -422,7 +415,7 @@ public final class DurableStore implements Viewed {
     private static List<DurableObject> save(List<DurableObject> objects) {
         Map<DurableObject, CompletableFuture<Boolean>> last = new LinkedHashMap<>();
         for (DurableObject each : objects) {
-            if (each.state() == DurableObject.State.READY) {
+            if (each.state() == ObjectState.READY) {
                 last.put(
                         each,
                         each.request(CheckpointReason.SHUTDOWN, false).handle((done, failure) -> failure == null));
@@ -437,21 +430,14 @@ public final class DurableStore implements Viewed {
         return again;
     }
 
-    /** An object was changed after the last checkpoints. The first is told. */
-    void tellLate(DurableObject durable) {
-        if (isFirst("late changes")) {
-            report(StoreCode.CHANGE_AFTER_CLOSE, durable, durable.ending());
-        }
-    }
-
     /** Whether a subject comes up for the first time, so that it is worth a notice. */
     public boolean isFirst(Object subject) {
-        return subjects.add(subject);
+        return context.isFirst(subject);
     }
 
     /** The durable classes in whose states {@link ReflectedWrites} were found, each with the name of the first class that was written to. */
     public Map<Class<?>, String> reflected() {
-        return reflected;
+        return context.reflected();
     }
 
     /** Publishes an event about this store, with one value for each field of the code. */
@@ -460,7 +446,7 @@ public final class DurableStore implements Viewed {
     }
 
     public boolean isClosed() {
-        return closed;
+        return context.isClosed();
     }
 
     /** Keeps the store from being closed because nobody uses it. */
@@ -505,8 +491,8 @@ public final class DurableStore implements Viewed {
         return claims;
     }
 
-    public Set<Hold> holds() {
-        return holds;
+    public Set<Object> holds() {
+        return context.pins();
     }
 
     UnclaimedNames unclaimed() {
@@ -551,7 +537,7 @@ public final class DurableStore implements Viewed {
     }
 
     public FailureHistory failureHistory() {
-        return failureHistory;
+        return context.failureHistory();
     }
 
     CheckpointDirectory directory() {

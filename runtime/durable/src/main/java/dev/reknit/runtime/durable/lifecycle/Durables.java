@@ -4,6 +4,7 @@ import dev.reknit.Recover;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.commands.ReplayHazards;
+import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.replica.DurableTransfer;
 import dev.reknit.runtime.durable.replica.ReplicaSet;

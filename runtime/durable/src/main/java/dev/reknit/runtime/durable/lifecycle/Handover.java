@@ -5,6 +5,8 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.context.ObjectExtension;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.UndoLog;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Getters and outbox handlers run without the lock, and <i>pin</i> the object instead. Thread-safe.
  */
-public final class Handover implements Residence {
+public final class Handover implements Residence, ObjectExtension {
     /** How long an attempt holds new calls back for running ones, which may be waiting for them. */
     private static final long ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -65,6 +67,7 @@ public final class Handover implements Residence {
         this.ownership = shared.ownership(durable.identity());
         this.constructed = new ConstructedState(durable, self);
         lock.residence(this);
+        durable.context().extend(this);
     }
 
     /** Returns null unless an object is movable. */
@@ -172,6 +175,7 @@ public final class Handover implements Residence {
         try {
             List<String> past = store.resolver().begin(identity, durable.type().formerNames());
             boolean isSaved = store.hasAnythingOf(next);
+            next.context().extend(this);
             next.origin().succeed(durable.origin());
             if ((!isSaved && !pristine) || store.claims().claim(next) != null) {
                 end(removed(identity));
@@ -232,7 +236,7 @@ public final class Handover implements Residence {
             if (isAway() || hasEnded()) {
                 return true;
             }
-            if (durable.state() == DurableObject.State.READY && durable.effects() == null && !isLost()) {
+            if (durable.state() == ObjectState.READY && durable.effects() == null && !isLost()) {
                 // Spares the next process a replay, possibly with another version of the class.
                 var unused = durable.request(CheckpointReason.RELEASED, false);
             }
@@ -262,7 +266,7 @@ public final class Handover implements Residence {
 
     private boolean leaveIfIdle() {
         Ownership own = ownership;
-        if (own == null || pins.get() > 0 || durable.state() != DurableObject.State.READY || !durable.isSettled()) {
+        if (own == null || pins.get() > 0 || durable.state() != ObjectState.READY || !durable.isSettled()) {
             return false;
         }
         ownership = null; // First: a getter or a constructor announces itself, and then reads this.
@@ -348,8 +352,8 @@ public final class Handover implements Residence {
     /** Returns whether the object was closed for good, or its first recovery has failed. */
     boolean hasEnded() {
         Ownership own = ownership;
-        DurableObject.State state = durable.state();
-        boolean closed = state == DurableObject.State.CLOSED || state == DurableObject.State.FAILED;
+        ObjectState state = durable.state();
+        boolean closed = state == ObjectState.CLOSED || state == ObjectState.FAILED;
         return ended || (closed && own != null && own == ownership);
     }
 
@@ -365,7 +369,18 @@ public final class Handover implements Residence {
         return self;
     }
 
-    ConstructedState constructed() {
-        return constructed;
+    @Override
+    public void constructorReturned() {
+        constructed.constructorReturned();
+    }
+
+    @Override
+    public void factoryReturned() {
+        constructed.factoryReturned();
+    }
+
+    @Override
+    public boolean reloads() {
+        return !hasEnded();
     }
 }

@@ -2,6 +2,8 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.replica.ReplicatedObject;
 import dev.reknit.runtime.store.ReplicatedStore;
 import java.lang.reflect.Constructor;
@@ -131,7 +133,7 @@ public final class KeyedObjects {
             return null;
         }
         Object object = alive == null
-                        || (alive.state() == DurableObject.State.CLOSED
+                        || (alive.state() == ObjectState.CLOSED
                                 && !alive.origin().comesBack())
                         || (alive.origin().isProvisional() && activation.replacesProvisional())
                 ? null
@@ -197,15 +199,15 @@ public final class KeyedObjects {
         }
         durable.origin().obtainedByKey();
         try {
-            if (durable.state() == DurableObject.State.WAITING) {
+            if (durable.state() == ObjectState.WAITING) {
                 durable.recover(Objects.requireNonNull(durable.object())); // Or waits for the thread that does.
             }
         } finally {
-            if (durable.state() == DurableObject.State.FAILED) {
+            if (durable.state() == ObjectState.FAILED) {
                 durable.store().claims().leave(durable);
             }
         }
-        if (durable.state() == DurableObject.State.FAILED) {
+        if (durable.state() == ObjectState.FAILED) {
             throw new StateRecoveryException(identity + " cannot be used: " + durable.ending(), null);
         }
     }

@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.RemovalCause;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.checkpoint.LogCheckpoint;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.replica.ReplicatedObject;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreSettings;
@@ -55,9 +56,7 @@ final class ObjectCache {
 
         /** Returns whether the object was released or removed, or its store was closed. */
         boolean isClosed() {
-            return replica != null
-                    ? replica.isClosed()
-                    : durable != null && durable.state() == DurableObject.State.CLOSED;
+            return replica != null ? replica.isClosed() : durable != null && durable.state() == ObjectState.CLOSED;
         }
     }
 

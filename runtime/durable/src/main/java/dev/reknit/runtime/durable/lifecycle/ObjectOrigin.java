@@ -1,6 +1,8 @@
 package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.durable.context.ObjectExtension;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Collections;
@@ -21,9 +23,6 @@ public final class ObjectOrigin {
 
     private boolean rolledBack;
 
-    /** Whether it was constructed because a recovered object refers to it. */
-    private volatile boolean forAnother;
-
     /** Whether it has a state that was saved with another object, and no checkpoint of its own. */
     private volatile boolean tookOver;
 
@@ -31,19 +30,20 @@ public final class ObjectOrigin {
     private final Set<DurableObject> referring =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>(1)));
 
-    private volatile boolean byKey;
-
     ObjectOrigin(DurableObject durable, boolean byContainer) {
         this.durable = durable;
         this.byContainer = byContainer;
+        if (byContainer) {
+            durable.context().provisional();
+        }
     }
 
     boolean isProvisional() {
-        return !byKey && (byContainer || forAnother);
+        return durable.context().isProvisional();
     }
 
     void obtainedByKey() {
-        byKey = true;
+        durable.context().obtainedByKey();
         factoryReturned();
     }
 
@@ -52,36 +52,32 @@ public final class ObjectOrigin {
         return durable.lock().residence() instanceof Handover own ? own : null;
     }
 
-    /** Returns whether a closed object was only handed over, so that its next call reloads it. */
     public boolean comesBack() {
-        Handover handover = handover();
-        return handover != null && !handover.hasEnded();
+        return durable.context().reloads();
     }
 
     /** Continues the origin of the same Java object before it was handed over. */
     void succeed(ObjectOrigin earlier) {
-        byKey = earlier.byKey;
-        forAnother = earlier.forAnother && !earlier.durable.isUsed();
+        if (earlier.isObtainedByKey()) {
+            durable.context().obtainedByKey();
+        }
+        if (earlier.isProvisional() && !earlier.byContainer && !earlier.durable.isUsed()) {
+            durable.context().provisional();
+        }
         referring.addAll(List.copyOf(earlier.referring));
     }
 
     void constructorReturned() {
-        Handover handover = handover();
-        if (handover != null) {
-            handover.constructed().constructorReturned();
-        }
+        durable.context().extensions().forEach(ObjectExtension::constructorReturned);
     }
 
     private void factoryReturned() {
-        Handover handover = handover();
-        if (handover != null) {
-            handover.constructed().factoryReturned();
-        }
+        durable.context().extensions().forEach(ObjectExtension::factoryReturned);
     }
 
     /** Returns whether {@code Checkpoints.get} has returned the object, so that the runtime manages its lifetime. */
     public boolean isObtainedByKey() {
-        return byKey;
+        return durable.context().isObtainedByKey();
     }
 
     /** Closes the object in favour of a newer one with its identity, if that loses nothing; returns whether it did. */
@@ -109,7 +105,7 @@ public final class ObjectOrigin {
     }
 
     void madeForAnother() {
-        forAnother = true;
+        durable.context().provisional();
         factoryReturned();
     }
 
@@ -142,7 +138,7 @@ public final class ObjectOrigin {
     /** Frees the identity after that unit has failed, so that a retry can construct the object again. */
     void constructedInVain() {
         rolledBack = true;
-        if (durable.state() != DurableObject.State.IN_DOUBT) {
+        if (durable.state() != ObjectState.IN_DOUBT) {
             resolved();
         }
     }

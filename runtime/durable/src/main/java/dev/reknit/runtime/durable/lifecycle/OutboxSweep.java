@@ -2,6 +2,8 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLockedException;
@@ -114,7 +116,7 @@ final class OutboxSweep {
 
     private boolean isDone(DurableObject durable) {
         Object object = durable.object();
-        return object == null || durable.state() == DurableObject.State.CLOSED || !hasMessages(type, object);
+        return object == null || durable.state() == ObjectState.CLOSED || !hasMessages(type, object);
     }
 
     /** Synchronized, so that no load follows {@link #stop}, which would open the store again. */

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import dev.reknit.runtime.durable.context.DurableClass;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

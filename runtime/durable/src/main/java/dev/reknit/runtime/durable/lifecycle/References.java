@@ -4,6 +4,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.ObjectTable;

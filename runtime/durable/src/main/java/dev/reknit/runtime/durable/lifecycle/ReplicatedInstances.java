@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.FormerNames;
 import dev.reknit.Replicated;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.replica.ReplicatedObject;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.SharedStore.Member;

@@ -4,6 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.metrics.StoreMeters;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.SharedStore;
@@ -20,7 +22,6 @@ import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
@@ -48,9 +49,7 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
     private final String name;
     private final SharedStore store;
     private final Environment environment;
-    private final StoreMeters meters;
-    private final Set<Object> subjects = ConcurrentHashMap.newKeySet();
-    private final Map<Class<?>, String> reflected = new ConcurrentHashMap<>();
+    private final StoreContext.Monitoring monitoring;
     private final Map<Identity, Held> held = new ConcurrentHashMap<>();
     private final HandoverDeadlocks deadlocks = new HandoverDeadlocks();
 
@@ -92,13 +91,13 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
         this.name = name;
         this.store = store;
         this.environment = environment;
-        this.meters = new StoreMeters(
+        this.monitoring = new StoreContext.Monitoring(new StoreMeters(
                 environment.metrics(),
                 name,
                 () -> hasFailed() ? 1 : 0,
                 () -> Math.min(1, sum(each -> each.getOutage() != null ? 1 : 0)),
                 held::size,
-                () -> sum(StoreBean::getUnsaved));
+                () -> sum(StoreBean::getUnsaved)));
         environment.states().replaceNamed(name, SharedObjects.class, this);
         environment.shown(SharedObjects.class);
     }
@@ -334,16 +333,8 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
         return held.values().stream().map(each -> each.store);
     }
 
-    StoreMeters meters() {
-        return meters;
-    }
-
-    Set<Object> subjects() {
-        return subjects;
-    }
-
-    Map<Class<?>, String> reflected() {
-        return reflected;
+    StoreContext.Monitoring monitoring() {
+        return monitoring;
     }
 
     HandoverDeadlocks deadlocks() {

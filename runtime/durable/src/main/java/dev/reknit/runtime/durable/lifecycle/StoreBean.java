@@ -5,6 +5,7 @@ import dev.reknit.runtime.durable.CheckpointStatus;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.StoreMXBean;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.context.Measures;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.jmx.DescribedBean;

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.MissingWeaving;
 import dev.reknit.runtime.store.StoreException;

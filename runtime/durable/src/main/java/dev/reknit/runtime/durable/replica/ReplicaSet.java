@@ -5,6 +5,7 @@ import dev.reknit.Standby;
 import dev.reknit.Strategy;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.ReplicaEvent;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.StateImage;
 import dev.reknit.runtime.encoding.StateTypes;
@@ -187,7 +188,7 @@ public final class ReplicaSet {
 
     private @Nullable Object call(ReplicaMethod method, @Nullable Object[] arguments, @Nullable UndoLog log)
             throws Throwable {
-        if (log == null || durable().state() != DurableObject.State.READY) {
+        if (log == null || durable().state() != ObjectState.READY) {
             return invoke(primary, method, arguments);
         }
         if (running != null) {

@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.replica;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.lifecycle.DurableClass;
+import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;

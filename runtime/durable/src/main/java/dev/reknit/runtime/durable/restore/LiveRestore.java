@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.RestorePoint;
 import dev.reknit.runtime.durable.RestorePoints;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.durable.StoreRestore;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.history.Archive;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.history.ObjectImport;
@@ -59,8 +60,7 @@ public final class LiveRestore {
             List<DurableObject> locked = lock();
             try {
                 for (DurableObject each : locked) {
-                    if (each.state() != DurableObject.State.READY
-                            || store.store().failure() != null) {
+                    if (each.state() != ObjectState.READY || store.store().failure() != null) {
                         throw Timeline.refused(
                                 first,
                                 each + " is not being saved: it was released or not recovered, or its store has"

@@ -1,6 +1,5 @@
-package dev.reknit.runtime.durable.checkpoint;
+package dev.reknit.runtime.durable.context;
 
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.state.Waiter;
 import dev.reknit.runtime.store.IoThread;
 import java.util.Objects;
@@ -25,7 +24,7 @@ public final class CheckpointWriter {
     private volatile @Nullable Writing writing;
 
     /** The checkpoint that the thread is at. Its end is not the future that a program gets, which that may cancel. */
-    private record Writing(DurableObject of, CompletableFuture<@Nullable Void> end) {}
+    private record Writing(ObjectContext of, CompletableFuture<@Nullable Void> end) {}
 
     public CheckpointWriter(String store) {
         this(IoThread.pool("reknit-checkpoints " + store, 1));
@@ -52,12 +51,12 @@ public final class CheckpointWriter {
     }
 
     /** The same for a task that writes a checkpoint of an object, unless it finds that closed. */
-    public CompletableFuture<@Nullable Void> submit(DurableObject of, Runnable checkpoint) {
+    public CompletableFuture<@Nullable Void> submit(ObjectContext of, Runnable checkpoint) {
         return submit(() -> run(of, checkpoint));
     }
 
     /** Runs such a task within another one. */
-    public void run(DurableObject of, Runnable checkpoint) {
+    public void run(ObjectContext of, Runnable checkpoint) {
         Writing now = new Writing(of, new CompletableFuture<>());
         writing = now;
         try {
@@ -76,7 +75,7 @@ public final class CheckpointWriter {
      */
     public void awaitClosedObjects() {
         Writing now = writing;
-        if (now != null && now.of().state() == DurableObject.State.CLOSED && !isThisThread()) {
+        if (now != null && now.of().state() == ObjectState.CLOSED && !isThisThread()) {
             awaitEnd(now.end());
         }
     }
@@ -94,6 +93,23 @@ public final class CheckpointWriter {
     public static void await(CompletableFuture<?> future) {
         if (future instanceof Submitted submitted) {
             submitted.await();
+        }
+    }
+
+    /**
+     * Waits for a task, and throws its failure.
+     *
+     * @throws dev.reknit.CheckpointDeadlockException as {@link #await}
+     */
+    public static void join(CompletableFuture<@Nullable Void> future) {
+        await(future);
+        try {
+            future.join();
+        } catch (CompletionException thrown) {
+            if (thrown.getCause() instanceof RuntimeException failure) {
+                throw failure;
+            }
+            throw thrown;
         }
     }
 

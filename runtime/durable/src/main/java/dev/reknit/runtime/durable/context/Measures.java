@@ -1,7 +1,6 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.context;
 
 import dev.reknit.runtime.durable.CheckpointStatus;
-import dev.reknit.runtime.durable.checkpoint.Hold;
 import dev.reknit.runtime.metrics.StoreMeters;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +23,12 @@ public final class Measures {
         this.meters = meters;
     }
 
-    void changed() {
+    public void changed() {
         changes.incrementAndGet();
     }
 
-    /** The same where the log has all that was changed, so that no {@link Hold} has to see it at once. For whoever has the lock. */
-    void logged() {
+    /** The same where the log has all that was changed, so that nothing has to pin the object. For whoever has the lock. */
+    public void logged() {
         logged.setRelease(logged.getPlain() + 1);
     }
 

@@ -1,8 +1,7 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.context;
 
 import dev.reknit.Durability;
 import dev.reknit.runtime.durable.CheckpointHeader;
-import dev.reknit.runtime.durable.checkpoint.YoungDaly;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
@@ -42,7 +41,7 @@ public final class FailureHistory implements RecordReader {
     }
 
     /** Takes what a checkpoint knows; the log may be pruned up to it. */
-    void take(CheckpointHeader header, long position) {
+    public void take(CheckpointHeader header, long position) {
         note(position, !header.clean());
         take(header.failures(), header.runMillis());
     }
@@ -60,7 +59,7 @@ public final class FailureHistory implements RecordReader {
     }
 
     /** This run begins. */
-    void begin(Store store) {
+    public void begin(Store store) {
         if (running) {
             failures++;
         }
@@ -69,12 +68,12 @@ public final class FailureHistory implements RecordReader {
     }
 
     /** Repeats that this run continues, because the log is about to be pruned. */
-    void carry(Store store) {
+    public void carry(Store store) {
         append(store, true, Durability.SYNC);
     }
 
     /** This run ends in good order. */
-    void end(Store store, Durability durability) {
+    public void end(Store store, Durability durability) {
         append(store, false, durability);
     }
 

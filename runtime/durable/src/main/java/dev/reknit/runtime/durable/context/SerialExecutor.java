@@ -1,14 +1,14 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.context;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Runs tasks in order, one at a time, on the threads of a pool. Thread-safe. */
-final class SerialExecutor implements Executor {
+public final class SerialExecutor implements Executor {
     private final Executor pool;
     private CompletableFuture<?> last = CompletableFuture.completedFuture(true);
 
-    SerialExecutor(Executor pool) {
+    public SerialExecutor(Executor pool) {
         this.pool = pool;
     }
 

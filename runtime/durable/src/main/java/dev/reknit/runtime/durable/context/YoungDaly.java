@@ -1,4 +1,4 @@
-package dev.reknit.runtime.durable.checkpoint;
+package dev.reknit.runtime.durable.context;
 
 /**
  * How often to write a checkpoint so that the least time is lost: too seldom, and a failure loses much work; too often, and the checkpoints
@@ -22,7 +22,7 @@ public final class YoungDaly {
      * @param meanTimeBetweenFailures in the same unit, more than 0
      * @return in that unit, 0 or more
      */
-    static double interval(double cost, double meanTimeBetweenFailures) {
+    public static double interval(double cost, double meanTimeBetweenFailures) {
         if (cost >= 2 * meanTimeBetweenFailures) {
             return meanTimeBetweenFailures;
         }

@@ -1,4 +1,4 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.context;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.FormerNames;
@@ -8,7 +8,6 @@ import dev.reknit.Recover;
 import dev.reknit.runtime.durable.Delivered;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.Outbox;
-import dev.reknit.runtime.durable.checkpoint.YoungDaly;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.journal.JournaledMethods;
 import java.lang.invoke.MethodHandle;
@@ -196,7 +195,7 @@ public record DurableClass(
     }
 
     /** The type of the key; null if objects of a class have none. */
-    static @Nullable Class<?> keyType(Class<?> type) {
+    public static @Nullable Class<?> keyType(Class<?> type) {
         Field field = keyField(type);
         return field == null ? null : field.getType();
     }
@@ -236,7 +235,7 @@ public record DurableClass(
      *
      * @throws IllegalStateException if its key is null
      */
-    Identity identityOf(Object object) {
+    public Identity identityOf(Object object) {
         Identity identity = identityIfAny(object);
         if (identity == null) {
             throw new IllegalStateException("the @Key of a new " + type.getName()
@@ -260,14 +259,14 @@ public record DurableClass(
     }
 
     /** Returns the identity for a key, followed by those under the former names. */
-    List<Identity> identities(@Nullable String text) {
+    public List<Identity> identities(@Nullable String text) {
         return Stream.concat(Stream.of(name), formerNames.stream())
                 .map(each -> new Identity(each, text))
                 .toList();
     }
 
     /** Merges the pages of the present and former names into the first keys after one. */
-    List<String> page(@Nullable String after, int limit, Function<Identity, List<String>> keysAfter) {
+    public List<String> page(@Nullable String after, int limit, Function<Identity, List<String>> keysAfter) {
         return identities(after).stream()
                 .map(keysAfter)
                 .flatMap(List::stream)
@@ -278,7 +277,7 @@ public record DurableClass(
     }
 
     /** Resolves {@link #classes} on first use, because that initializes some of them. */
-    StateTypes types() {
+    public StateTypes types() {
         AtomicReference<@Nullable StateTypes> cached = TYPES.get(type);
         StateTypes types = cached.get();
         if (types == null) {

@@ -1,0 +1,317 @@
+package dev.reknit.runtime.durable.context;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.journal.Journal;
+import dev.reknit.runtime.journal.ObjectLog;
+import dev.reknit.runtime.state.InstanceLock;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The identity, lock, journal and {@linkplain ObjectState state} of one durable object. It refers to the object weakly.
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>Calls commit, and checkpoints are taken, only in the state {@code READY}. So a state that was not recovered
+ *       never replaces the stored one.
+ *   <li>A store has at most one {@code READY} object that {@linkplain #holdsIdentity holds} an identity.
+ *   <li>Records are appended with the object's lock held, and awaited after the outermost call has released it.
+ *   <li>Older checkpoints are pruned only for one that was taken while the object was {@linkplain #isSettled settled}.
+ * </ul>
+ *
+ * <p>Any thread may read it. Changes need the object's lock, unless a method says otherwise.
+ */
+public final class ObjectContext {
+    private static final String NOT_RECOVERED =
+            "its saved state was not recovered yet. Call Checkpoints.recover with it first";
+    private static final String FAILED =
+            "recovery failed, so writes are disabled to protect the stored state. Fix the cause of the"
+                    + " earlier StateRecoveryException, then construct the object again";
+
+    private final DurableClass type;
+    private final Identity identity;
+    private final StoreContext store;
+    private final InstanceLock lock;
+    private final Journal journal;
+    private final StateTypes types;
+    private final Measures measures;
+    private final Runnable onClose;
+    /** The number of calls that have ended within running calls on other objects. */
+    private final AtomicInteger unsettled = new AtomicInteger();
+
+    private volatile WeakReference<Object> object;
+    /** Null unless the application calls the object through a proxy. */
+    private volatile @Nullable Supplier<@Nullable Object> front;
+
+    private volatile List<ObjectExtension> extensions = List.of();
+    private volatile ObjectState state = ObjectState.WAITING;
+    /** Why the object is closed or in doubt. */
+    private volatile String ending = "";
+
+    private volatile boolean holdsIdentity;
+    private volatile boolean provisional;
+    private volatile boolean obtainedByKey;
+    /** Whether one of the unsettled calls has no compensation. */
+    private boolean uncompensated;
+
+    /**
+     * Creates the context of an object whose constructor is about to return.
+     *
+     * @param onClose stops the object's timers, each time it is {@linkplain #close closed}
+     */
+    public ObjectContext(
+            Object object,
+            DurableClass type,
+            Identity identity,
+            StoreContext store,
+            StateTypes types,
+            Runnable onClose) {
+        this.object = new WeakReference<>(object);
+        this.lock = InstanceLock.of(object);
+        this.type = type;
+        this.identity = identity;
+        this.store = store;
+        this.types = types;
+        this.onClose = onClose;
+        this.measures = new Measures(store.meters());
+        this.journal = new Journal(store.store(), store.index(), identity.name(), identity.key(), type.methods());
+    }
+
+    public DurableClass type() {
+        return type;
+    }
+
+    public Identity identity() {
+        return identity;
+    }
+
+    public StoreContext store() {
+        return store;
+    }
+
+    public InstanceLock lock() {
+        return lock;
+    }
+
+    public Journal journal() {
+        return journal;
+    }
+
+    public ObjectLog log() {
+        return journal.log();
+    }
+
+    public StateTypes types() {
+        return types;
+    }
+
+    public Measures measures() {
+        return measures;
+    }
+
+    // ---- the object
+
+    /** Returns the object that has the state; null if it was garbage collected. */
+    public @Nullable Object object() {
+        return object.get();
+    }
+
+    /** Returns whether the object was garbage collected, without making it reachable. */
+    public boolean isGone() {
+        return object.refersTo(null);
+    }
+
+    /** Returns the object that the application calls: the proxy of replicas, or else {@link #object}. */
+    public @Nullable Object front() {
+        Supplier<@Nullable Object> proxy = front;
+        return proxy == null ? object() : proxy.get();
+    }
+
+    /** Notes that the application calls the object through the proxy of several replicas. */
+    public void replicatedBehind(Supplier<@Nullable Object> proxy) {
+        front = proxy;
+    }
+
+    /** Returns whether the object is the primary of several replicas in this process. */
+    public boolean hasReplicas() {
+        return front != null;
+    }
+
+    /** Swaps the objects of two contexts; the locks and journals stay. The caller holds both locks. */
+    public void exchangeObjects(ObjectContext other) {
+        WeakReference<Object> own = object;
+        object = other.object;
+        other.object = own;
+    }
+
+    // ---- state
+
+    public ObjectState state() {
+        return state;
+    }
+
+    public boolean isReady() {
+        return state == ObjectState.READY;
+    }
+
+    /** Returns whether changes are saved: the object is ready, holds its identity, and its store is no standby. */
+    public boolean saves() {
+        return isReady() && !store.store().isStandby() && holdsIdentity && !isGone();
+    }
+
+    /** Returns why the object is not ready, as a clause for messages. */
+    public String ending() {
+        return state == ObjectState.WAITING ? NOT_RECOVERED : state == ObjectState.FAILED ? FAILED : ending;
+    }
+
+    /** Rejects journaled calls until the object is recovered. */
+    public void awaitRecovery() {
+        journal.close(NOT_RECOVERED);
+    }
+
+    /** Accepts journaled calls from now on, unless the store was closed during the recovery. */
+    public void recovered() {
+        moveTo(ObjectState.READY);
+        if (isReady()) {
+            journal.open();
+        }
+    }
+
+    public void recoveryFailed(Throwable failure) {
+        moveTo(ObjectState.FAILED);
+        journal.close("its saved state could not be recovered: " + failure.getMessage());
+    }
+
+    /** Suspends the object for a reason, or resumes it for null. */
+    public synchronized void setInDoubt(@Nullable String why) {
+        if (state == (why == null ? ObjectState.IN_DOUBT : ObjectState.READY)) {
+            state = why == null ? ObjectState.READY : ObjectState.IN_DOUBT;
+            ending = why == null ? "" : why;
+            fence(why);
+        }
+    }
+
+    /** Rejects all changes for a reason, or accepts them again for null. Takes the lock, so a running call ends first. */
+    public void fence(@Nullable String why) {
+        lock.refuse(why);
+        if (why != null) {
+            journal.close(why);
+        } else if (isReady()) {
+            journal.open();
+        } else {
+            awaitRecovery();
+        }
+    }
+
+    /** Stops saving the object; {@code why} is a clause for messages. Needs no lock. */
+    public void close(String why) {
+        ending = why;
+        moveTo(ObjectState.CLOSED);
+        onClose.run();
+        journal.close(why);
+    }
+
+    /** Closes the object and rejects all changes, also those of calls that are not journaled. */
+    public void fenceAndClose(String why) {
+        fence(why);
+        close(why);
+    }
+
+    /** A store may be closed while the object is being recovered, so a late transition is ignored. */
+    private synchronized void moveTo(ObjectState next) {
+        if (next.compareTo(state) > 0) {
+            state = next;
+        }
+    }
+
+    /** Notes that the object has claimed its identity in the store, or has lost it. Needs no lock. */
+    public void holdsIdentity(boolean holds) {
+        holdsIdentity = holds;
+    }
+
+    // ---- calls within calls on other objects
+
+    /** Notes that a call has ended within a call on another object, which can still roll it back. */
+    public void endedUnsettled(boolean hasCompensation) {
+        uncompensated = hasUncompensatedChanges() || !hasCompensation;
+        unsettled.incrementAndGet();
+    }
+
+    /** Notes that the enclosing call has ended. Needs no lock. */
+    public void settled() {
+        unsettled.decrementAndGet();
+    }
+
+    /** Returns whether no enclosing call on another object can roll back a change any more. */
+    public boolean isSettled() {
+        return unsettled.get() == 0;
+    }
+
+    /** Returns whether an enclosing call may roll back changes without naming the restored objects. */
+    public boolean hasUncompensatedChanges() {
+        return uncompensated && !isSettled();
+    }
+
+    // ---- origin
+
+    /** Returns whether {@code Checkpoints.get} has returned the object, so that the runtime manages its lifetime. */
+    public boolean isObtainedByKey() {
+        return obtainedByKey;
+    }
+
+    public void obtainedByKey() {
+        obtainedByKey = true;
+    }
+
+    /** Returns whether a container or a recovery has constructed the object, and the application may replace it. */
+    public boolean isProvisional() {
+        return provisional && !obtainedByKey;
+    }
+
+    public void provisional() {
+        provisional = true;
+    }
+
+    /** Returns whether the object moves between the processes of a shared store. */
+    public boolean isMovable() {
+        return lock.residence() != null;
+    }
+
+    // ---- extensions
+
+    /** Adds an extension. They are notified in the order in which they were added. */
+    public void extend(ObjectExtension extension) {
+        extensions = Stream.concat(extensions.stream(), Stream.of(extension)).toList();
+    }
+
+    public List<ObjectExtension> extensions() {
+        return extensions;
+    }
+
+    /** Returns the extension of a class, or null. */
+    public <T> @Nullable T extension(Class<T> kind) {
+        List<ObjectExtension> all = extensions;
+        for (int i = 0; i < all.size(); i++) { // Calls use it, so it allocates no iterator.
+            if (kind.isInstance(all.get(i))) {
+                return kind.cast(all.get(i));
+            }
+        }
+        return null;
+    }
+
+    /** As {@link ObjectExtension#reloads}. */
+    public boolean reloads() {
+        return extensions.stream().anyMatch(ObjectExtension::reloads);
+    }
+
+    @Override
+    public String toString() {
+        return identity.toString();
+    }
+}

@@ -1,0 +1,200 @@
+package dev.reknit.runtime.durable.context;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.format.CheckpointIndex;
+import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.event.CheckpointEvent;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.internal.ExitHook;
+import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.metrics.StoreMeters;
+import dev.reknit.runtime.store.Store;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** An open store as its objects see it: the storage, its index, the checkpoint writer, and reporting. Thread-safe. */
+public final class StoreContext {
+    private final String name;
+    private final StoreIndex contents;
+    private final Store store;
+    private final Environment environment;
+    private final CheckpointWriter writer;
+    private final Monitoring monitoring;
+    private final boolean ofOneObject;
+    private final FailureHistory failureHistory;
+    private final Set<Object> pins = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean failureReported = new AtomicBoolean();
+
+    private volatile List<StoreExtension> extensions = List.of();
+    /** A store that is opened while the JVM exits has no hook that would save its objects later. */
+    private volatile boolean ending = ExitHook.isExiting();
+
+    private volatile boolean closed;
+
+    /**
+     * The meters and one-time reports of a configured store. All objects of a shared store have the same.
+     *
+     * @param subjects the subjects that were reported
+     * @param reflected see {@link StoreContext#reflected}
+     */
+    public record Monitoring(StoreMeters meters, Set<Object> subjects, Map<Class<?>, String> reflected) {
+        public Monitoring(StoreMeters meters) {
+            this(meters, ConcurrentHashMap.newKeySet(), new ConcurrentHashMap<>());
+        }
+    }
+
+    public StoreContext(
+            String name,
+            Store store,
+            Environment environment,
+            CheckpointWriter writer,
+            Monitoring monitoring,
+            boolean ofOneObject) {
+        this.name = name;
+        this.store = store;
+        this.contents = new StoreIndex(store);
+        this.environment = environment;
+        this.writer = writer;
+        this.monitoring = monitoring;
+        this.ofOneObject = ofOneObject;
+        this.failureHistory = new FailureHistory(environment.clock());
+    }
+
+    public Store store() {
+        return store;
+    }
+
+    public Environment environment() {
+        return environment;
+    }
+
+    public StoreIndex contents() {
+        return contents;
+    }
+
+    public LogIndex index() {
+        return contents.log();
+    }
+
+    public CheckpointIndex checkpointIndex() {
+        return contents.files();
+    }
+
+    public CheckpointWriter writer() {
+        return writer;
+    }
+
+    public StoreMeters meters() {
+        return monitoring.meters();
+    }
+
+    public FailureHistory failureHistory() {
+        return failureHistory;
+    }
+
+    /** Returns whether this is the store of one object, which another process may take over. */
+    public boolean isOfOneObject() {
+        return ofOneObject;
+    }
+
+    /** Returns whether the store has a state under an identity, or under one of its former names. */
+    public boolean hasAnythingOf(Identity identity) {
+        return contents.has(identity) || !contents.resolver().aliases(identity).isEmpty();
+    }
+
+    /** Returns the set that keeps objects with unsaved changes reachable. */
+    public Set<Object> pins() {
+        return pins;
+    }
+
+    // ---- state
+
+    /** Returns whether the JVM exits, so that every change has to be saved at once. */
+    public boolean isEnding() {
+        return ending;
+    }
+
+    public void markEnding() {
+        ending = true;
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    public void markClosed() {
+        closed = true;
+    }
+
+    // ---- reporting
+
+    /** Publishes an event about this store, with one value for each field of the code. */
+    public void report(StoreCode code, @Nullable Object... values) {
+        environment.publish(code.at(store, values));
+    }
+
+    /** As {@link #report}, but only for the first event about a subject. */
+    public void reportOnce(Object subject, StoreCode code, @Nullable Object... values) {
+        if (isFirst(subject)) {
+            report(code, values);
+        }
+    }
+
+    /** Returns whether a subject comes up for the first time. */
+    public boolean isFirst(Object subject) {
+        return monitoring.subjects().add(subject);
+    }
+
+    /** Reports a failed checkpoint. After the store has failed, only the first is reported. */
+    public void failed(ObjectContext object, Throwable failure) {
+        if (store.failure() == null || !failureReported.getAndSet(true)) {
+            environment.publish(new CheckpointEvent.Failed(object.toString(), name, failure));
+        }
+    }
+
+    /** Reports the first change of an object after it was closed. */
+    public void reportLateChange(ObjectContext object) {
+        reportOnce("late changes", StoreCode.CHANGE_AFTER_CLOSE, object, object.ending());
+    }
+
+    /** Returns the durable classes whose states were written by reflection, each with the first class written to. */
+    public Map<Class<?>, String> reflected() {
+        return monitoring.reflected();
+    }
+
+    // ---- extensions
+
+    /** Adds an extension. They are notified in the order in which they were added. */
+    public synchronized void extend(StoreExtension extension) {
+        extensions = Stream.concat(extensions.stream(), Stream.of(extension)).toList();
+    }
+
+    public List<StoreExtension> extensions() {
+        return extensions;
+    }
+
+    /** Returns the extension of a class, or null. */
+    public <T> @Nullable T extension(Class<T> kind) {
+        return extensions.stream()
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** As {@link StoreExtension#boundsJournal}. */
+    public boolean isJournalBounded() {
+        return extensions.stream().anyMatch(StoreExtension::boundsJournal);
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

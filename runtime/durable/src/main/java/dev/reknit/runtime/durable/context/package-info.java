@@ -1,0 +1,9 @@
+/**
+ * What all layers know about one durable object and about its store, and the interfaces through which optional
+ * features follow their life cycles. Nothing here calls a layer above, except through those interfaces. Start reading
+ * at {@link dev.reknit.runtime.durable.context.ObjectContext}.
+ */
+@NullMarked
+package dev.reknit.runtime.durable.context;
+
+import org.jspecify.annotations.NullMarked;
