@@ -1,6 +1,13 @@
 package dev.reknit.cluster;
 
-import dev.reknit.FaultToleranceException;
+import dev.reknit.cluster.internal.calls.Calls;
+import dev.reknit.cluster.internal.config.ClusterSettings;
+import dev.reknit.cluster.internal.members.Health;
+import dev.reknit.cluster.internal.members.Membership;
+import dev.reknit.cluster.internal.members.Reports;
+import dev.reknit.cluster.internal.monitor.Monitor;
+import dev.reknit.cluster.internal.protocol.Peer;
+import dev.reknit.cluster.internal.rpc.RequestException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Managed;
 import dev.reknit.runtime.durable.BackupSchedule;
@@ -96,22 +103,22 @@ public final class Cluster implements ClusterMXBean, Managed {
     @Override
     public void add(String name, String address) {
         Peer peer = ClusterSettings.member(name + "=" + address);
-        plainly(() -> membership.add(peer));
+        RequestException.translate(() -> membership.add(peer));
     }
 
     @Override
     public void remove(String name) {
-        plainly(() -> membership.remove(name));
+        RequestException.translate(() -> membership.remove(name));
     }
 
     @Override
     public void lead(String name) {
-        plainly(() -> membership.lead(name));
+        RequestException.translate(() -> membership.lead(name));
     }
 
     @Override
     public void skip(long index) {
-        plainly(() -> calls.skip(index));
+        RequestException.translate(() -> calls.skip(index));
     }
 
     @Override
@@ -122,19 +129,8 @@ public final class Cluster implements ClusterMXBean, Managed {
                     + settings.name() + ".backup.to");
         }
         long[] number = {0};
-        plainly(() -> number[0] = schedule.backUp().number());
+        RequestException.translate(() -> number[0] = schedule.backUp().number());
         return number[0];
-    }
-
-    /** Converts failures to an exception that a JMX client can read without Reknit's classes. */
-    static void plainly(Runnable task) {
-        try {
-            task.run();
-        } catch (Unanswered no) {
-            throw new IllegalStateException((no.mayBeDone() ? "Outcome unknown: " : "Rejected: ") + no.why());
-        } catch (FaultToleranceException failure) {
-            throw new IllegalStateException(failure.getMessage());
-        }
     }
 
     /** @hidden Internal; not part of the API. */

@@ -1,5 +1,6 @@
 package dev.reknit.cluster;
 
+import dev.reknit.cluster.internal.config.ClusterSettings;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
@@ -27,7 +28,7 @@ public final class ClusterLeaseStoreProvider implements LeaseStoreProvider {
 
     @Override
     public String type() {
-        return ClusterStoreProvider.TYPE;
+        return ClusterSettings.TYPE;
     }
 
     @Override

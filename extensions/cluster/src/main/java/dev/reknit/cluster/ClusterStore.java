@@ -1,5 +1,41 @@
 package dev.reknit.cluster;
 
+import dev.reknit.cluster.internal.calls.Calls;
+import dev.reknit.cluster.internal.calls.ClockExchange;
+import dev.reknit.cluster.internal.calls.ClusterLeaseStore;
+import dev.reknit.cluster.internal.calls.PendingCalls;
+import dev.reknit.cluster.internal.calls.Reads;
+import dev.reknit.cluster.internal.config.ClusterSettings;
+import dev.reknit.cluster.internal.config.Tls;
+import dev.reknit.cluster.internal.members.Admission;
+import dev.reknit.cluster.internal.members.FormerStore;
+import dev.reknit.cluster.internal.members.Health;
+import dev.reknit.cluster.internal.members.Listeners;
+import dev.reknit.cluster.internal.members.Membership;
+import dev.reknit.cluster.internal.members.ProtocolNegotiation;
+import dev.reknit.cluster.internal.members.Reports;
+import dev.reknit.cluster.internal.monitor.Monitor;
+import dev.reknit.cluster.internal.objects.ClusterObjects;
+import dev.reknit.cluster.internal.objects.Compaction;
+import dev.reknit.cluster.internal.objects.Comparison;
+import dev.reknit.cluster.internal.objects.Erasure;
+import dev.reknit.cluster.internal.objects.Outcomes;
+import dev.reknit.cluster.internal.objects.Snapshots;
+import dev.reknit.cluster.internal.objects.StateTransfers;
+import dev.reknit.cluster.internal.protocol.Messages;
+import dev.reknit.cluster.internal.protocol.Protocol;
+import dev.reknit.cluster.internal.protocol.Report;
+import dev.reknit.cluster.internal.protocol.Wire;
+import dev.reknit.cluster.internal.raft.Addresses;
+import dev.reknit.cluster.internal.raft.MemberFolder;
+import dev.reknit.cluster.internal.raft.Node;
+import dev.reknit.cluster.internal.raft.RatisCheck;
+import dev.reknit.cluster.internal.rpc.Connections;
+import dev.reknit.cluster.internal.rpc.PeerService;
+import dev.reknit.cluster.internal.rpc.Request;
+import dev.reknit.cluster.internal.rpc.RequestException;
+import dev.reknit.cluster.internal.state.ObjectState;
+import dev.reknit.cluster.internal.state.ReplicatedState;
 import dev.reknit.runtime.CallMemory;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.BackupSchedule;
@@ -37,7 +73,7 @@ final class ClusterStore implements ReplicatedStore {
     private final Calls calls;
     private final Health health;
     private final Reports reports;
-    private final Protocol protocol;
+    private final ProtocolNegotiation protocol;
     private final Membership membership;
     private final Admission admission;
     private final ClockExchange clock;
@@ -50,7 +86,7 @@ final class ClusterStore implements ReplicatedStore {
     private final Erasure erasure;
     private final ClusterObjects objects;
     private final Cluster cluster;
-    private final Chores chores;
+    private final PeriodicTasks tasks;
     private final @Nullable BackupSchedule backups;
 
     /** The member goes on until the process is gone, since other hooks may call its objects; but it leads no more. */
@@ -64,15 +100,15 @@ final class ClusterStore implements ReplicatedStore {
         pending = new PendingCalls(monitor);
         state = new ReplicatedState(pending, Stores.of(environment).givenUp(settings.name(), settings.loader()));
         former = new FormerStore(settings, environment, state, monitor);
-        Reception reception = new Reception(settings.name());
-        node = new Node(settings, folder, state, reception, monitor);
-        connections = new Connections(settings, node, reception);
+        PeerService service = new PeerService(settings.name());
+        node = new Node(settings, folder, state, service, monitor);
+        connections = new Connections(settings, node::self, service);
         reads = new Reads(settings, node, connections, monitor);
         health = new Health(settings, node, state, monitor);
         reports = new Reports(settings, node, state, connections, health, !former.isEmpty());
         clock = new ClockExchange(settings, node, state, connections, monitor);
         calls = new Calls(settings, node, connections, pending, reads, reports, monitor, clock);
-        protocol = new Protocol(node, state, monitor);
+        protocol = new ProtocolNegotiation(node, state, monitor);
         membership = new Membership(
                 settings,
                 node,
@@ -93,17 +129,17 @@ final class ClusterStore implements ReplicatedStore {
         objects = new ClusterObjects(settings, state, calls, reads, former, compaction, outcomes, monitor);
         backups = BackupSchedule.ofCopies(settings.name(), environment, settings.loader(), this::copy);
         cluster = new Cluster(settings, membership, reports, calls, monitor, health, backups);
-        chores = new Chores(monitor);
-        reception.on(Question.REPORT, from -> Wire.bytes(reports.own()::write));
-        reception.on(Question.END, from -> Wire.bytes(LogEnd.of(node)::write));
-        calls.answer(reception, state);
-        membership.answer(reception);
-        comparison.answer(reception);
-        outcomes.answer(reception);
-        transfers.answer(reception);
-        clock.answer(reception);
-        former.answer(reception);
-        erasure.answer(reception);
+        tasks = new PeriodicTasks(monitor);
+        service.on(Request.REPORT, from -> Wire.bytes(reports.own()::write));
+        service.on(Request.END, from -> Wire.bytes(node.logEnd()::write));
+        calls.answer(service, state);
+        membership.answer(service);
+        comparison.answer(service);
+        outcomes.answer(service);
+        transfers.answer(service);
+        clock.answer(service);
+        former.answer(service);
+        erasure.answer(service);
     }
 
     /**
@@ -139,28 +175,43 @@ final class ClusterStore implements ReplicatedStore {
             throw failure;
         }
         settings.warnings().forEach(monitor::troubled);
-        monitor.watch(state, health);
+        monitor.watch(state, health::isHealthy, health::isReady);
         environment.states().replaceNamed(settings.name(), Cluster.class, cluster);
         environment.shown(Cluster.class);
         Tls tls = settings.tls();
         if (tls != null) {
-            chores.startRoutine("tls", () -> tls.reload(monitor, Instant.now()));
+            tasks.startRoutine("tls", () -> reloadCredentials(tls));
         }
-        chores.startRoutine("addresses", new Addresses(settings, node, connections)::refresh);
-        chores.startRoutine("listeners", membership::evictListeners);
-        chores.start("members", this::lookAtMembers);
-        chores.start("objects", this::lookAtObjects);
-        chores.startRoutine("outcomes", () -> {
+        tasks.startRoutine("addresses", new Addresses(settings, node, connections)::refresh);
+        tasks.startRoutine("listeners", membership::evictListeners);
+        tasks.start("members", this::lookAtMembers);
+        tasks.start("objects", this::lookAtObjects);
+        tasks.startRoutine("outcomes", () -> {
             if (node.leader() != null) {
                 outcomes.maintain();
             }
         });
-        chores.start("snapshots", this::lookAtFiles);
-        chores.start("clock", clock::exchange);
+        tasks.start("snapshots", this::lookAtFiles);
+        tasks.start("clock", clock::exchange);
         if (environment == Environment.system()) {
             atEnd = ExitHook.add("reknit-cluster-end", this::end);
         }
         return this;
+    }
+
+    private void reloadCredentials(Tls tls) {
+        try {
+            boolean changed = tls.reload();
+            monitor.resolved(ClusterCode.CLUSTER_CREDENTIALS_INVALID);
+            if (changed) {
+                monitor.inform(ClusterCode.CLUSTER_CREDENTIALS_RELOADED);
+            }
+        } catch (IllegalArgumentException invalid) {
+            monitor.troubled(ClusterCode.CLUSTER_CREDENTIALS_INVALID.with(invalid.getMessage()));
+        }
+        tls.expiring(Instant.now())
+                .ifPresent(each -> monitor.troubled(ClusterCode.CLUSTER_CERTIFICATE_EXPIRING.with(
+                        each.getSubjectX500Principal(), each.getNotAfter().toInstant())));
     }
 
     private boolean lookAtMembers() throws IOException {
@@ -192,7 +243,7 @@ final class ClusterStore implements ReplicatedStore {
     }
 
     private boolean isForming() {
-        return !settings.isFormed(state)
+        return !state.isFormed(settings)
                 && node.peers().stream()
                         .allMatch(
                                 each -> each.address().equals(settings.members().get(each.name())));
@@ -200,7 +251,7 @@ final class ClusterStore implements ReplicatedStore {
 
     private boolean lookAtObjects() {
         state.forgetCollected();
-        if (node.leader() != null && settings.isFormed(state)) {
+        if (node.leader() != null && state.isFormed(settings)) {
             comparison.goOn();
             objects.importRecovered();
             if (former.needsReconciling()) {
@@ -228,7 +279,7 @@ final class ClusterStore implements ReplicatedStore {
             if (node.member() != null) {
                 node.save();
             }
-        } catch (IOException | Unanswered failure) {
+        } catch (IOException | RequestException failure) {
             monitor.troubled(ClusterCode.CLUSTER_MAINTENANCE_FAILED.with(failure));
         }
     }
@@ -300,7 +351,7 @@ final class ClusterStore implements ReplicatedStore {
 
     @Override
     public void vacate(Member object) {
-        reads.awaitNewest("The constructor of " + Calls.text(object));
+        reads.awaitNewest("The constructor of " + Messages.text(object));
         state.with(state.find(object), ObjectState::save);
     }
 
@@ -318,7 +369,7 @@ final class ClusterStore implements ReplicatedStore {
         reads.awaitNewest("Checkpoints.checkpoint");
         try {
             snapshots.write();
-        } catch (IOException | Unanswered failure) {
+        } catch (IOException | RequestException failure) {
             throw new StoreException("No snapshot was written: " + failure.getMessage(), failure);
         }
     }
@@ -338,7 +389,7 @@ final class ClusterStore implements ReplicatedStore {
         for (Member each : all) {
             if (!saved.containsKey(each) && state.exists(each)) {
                 throw new StoreException(
-                        Calls.text(each) + " is still in the folder of member " + state.reservedFor(each)
+                        Messages.text(each) + " is still in the folder of member " + state.reservedFor(each)
                                 + ", and would be missing. Construct the object there",
                         null);
             }
@@ -379,7 +430,7 @@ final class ClusterStore implements ReplicatedStore {
         if (backups != null) {
             backups.close();
         }
-        chores.close();
+        tasks.close();
         prepareShutdown();
         connections.close();
         monitor.close();

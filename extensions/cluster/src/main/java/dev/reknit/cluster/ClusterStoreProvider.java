@@ -1,5 +1,8 @@
 package dev.reknit.cluster;
 
+import dev.reknit.cluster.internal.config.ClusterSettings;
+import dev.reknit.cluster.internal.config.Tls;
+import dev.reknit.cluster.internal.raft.OfflineMember;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.FolderStoreProvider;
 import dev.reknit.runtime.store.MemberContents;
@@ -18,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class ClusterStoreProvider implements StoreProvider {
-    static final String TYPE = "cluster";
 
     private final FolderStoreProvider alone = new FolderStoreProvider();
 
@@ -27,7 +29,7 @@ public final class ClusterStoreProvider implements StoreProvider {
 
     @Override
     public String type() {
-        return TYPE;
+        return ClusterSettings.TYPE;
     }
 
     @Override

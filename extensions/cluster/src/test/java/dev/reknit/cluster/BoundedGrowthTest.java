@@ -2,6 +2,7 @@ package dev.reknit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.cluster.internal.raft.LogFiles;
 import dev.reknit.runtime.durable.Checkpoints;
 import java.nio.file.Path;
 import java.util.List;

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Two clients for each member, who add to one number and read it while something goes wrong. */
 final class Clients {
     /** The verifier takes long for more. */
-    private static final int MOST_CALLS = 60;
+    private static final int MAX_CALLS = 60;
 
     private final History history = new History();
     private final AtomicInteger amounts = new AtomicInteger();
@@ -47,7 +47,7 @@ final class Clients {
 
     private void ask(String member, boolean writer) {
         boolean writes = writer;
-        for (int i = 0; i < MOST_CALLS && !over; i++) {
+        for (int i = 0; i < MAX_CALLS && !over; i++) {
             int number = amounts.incrementAndGet();
             int amount = removes && number % 7 == 0 ? History.REMOVE : number;
             long began = history.moment();

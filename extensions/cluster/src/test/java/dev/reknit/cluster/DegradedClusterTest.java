@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.NoQuorumException;
 import dev.reknit.OutcomeUnknownException;
+import dev.reknit.cluster.internal.protocol.Command;
+import dev.reknit.cluster.internal.raft.Node;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.ReplicatedStore;
 import java.io.IOException;

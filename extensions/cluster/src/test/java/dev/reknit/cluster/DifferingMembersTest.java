@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import dev.reknit.cluster.internal.protocol.RecordedOutcome;
+import dev.reknit.cluster.internal.state.ReplicatedState;
+import dev.reknit.cluster.internal.state.Trials;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.ReplicatedStore.Replica;
 import dev.reknit.runtime.store.ReplicatedStore.TimedCall;

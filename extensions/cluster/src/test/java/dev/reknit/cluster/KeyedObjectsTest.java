@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.reknit.OutcomeUnknownException;
+import dev.reknit.cluster.internal.raft.LogFiles;
+import dev.reknit.cluster.internal.state.ReplicatedState;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.StoreCode;

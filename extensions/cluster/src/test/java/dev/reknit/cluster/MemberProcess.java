@@ -35,7 +35,7 @@ final class MemberProcess implements AutoCloseable {
     private static final String REFUSED = "refused ";
 
     private final Process process;
-    private final PrintWriter questions;
+    private final PrintWriter requests;
     private final AtomicLong numbers = new AtomicLong();
     private final Map<String, CompletableFuture<String>> asked = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> ended;
@@ -83,7 +83,7 @@ final class MemberProcess implements AutoCloseable {
                 .redirectError(ProcessBuilder.Redirect.appendTo(
                         folder.resolve(name + ".err").toFile()))
                 .start();
-        questions = new PrintWriter(process.outputWriter(), true);
+        requests = new PrintWriter(process.outputWriter(), true);
         ended = Waiting.beside(() -> process.inputReader()
                         .lines()
                         .filter(each -> each.startsWith(ANSWER))
@@ -201,7 +201,7 @@ final class MemberProcess implements AutoCloseable {
         String number = Long.toString(numbers.incrementAndGet());
         CompletableFuture<String> answer = new CompletableFuture<>();
         asked.put(number, answer);
-        questions.println(number + " " + line);
+        requests.println(number + " " + line);
         CompletableFuture.anyOf(answer, ended).join();
         return answer.getNow(UNKNOWN);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.NoQuorumException;
 import dev.reknit.cli.Reknit;
+import dev.reknit.cluster.internal.raft.LogFiles;
 import dev.reknit.runtime.durable.Checkpoints;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,5 +1,7 @@
 package dev.reknit.cluster;
 
+import dev.reknit.cluster.internal.config.ClusterSettings;
+import dev.reknit.cluster.internal.raft.RatisSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Members in this JVM, each with a folder of its own and the same object. */
-final class TestCluster implements AutoCloseable {
+public final class TestCluster implements AutoCloseable {
     static final List<String> NAMES = List.of("a", "b", "c");
 
     private final Path folder;
@@ -17,20 +17,20 @@ final class TestCluster implements AutoCloseable {
     private final Map<String, TestMember> running = new ConcurrentHashMap<>();
     private final Map<String, Stock> objects = new ConcurrentHashMap<>();
 
-    TestCluster(Path folder, String members, Consumer<TestMember> settings) {
+    public TestCluster(Path folder, String members, Consumer<TestMember> settings) {
         this.folder = folder;
         this.members = members;
         this.settings = settings;
     }
 
-    TestCluster startAll() throws Exception {
+    public TestCluster startAll() throws Exception {
         for (String each : NAMES) {
             start(each);
         }
         return awaitAll();
     }
 
-    TestCluster awaitAll() throws Exception {
+    public TestCluster awaitAll() throws Exception {
         for (Stock each : objects.values()) {
             Waiting.answered(each::changes);
         }
@@ -38,7 +38,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Starts a member, with more settings: a word, its value, and so on. */
-    Stock start(String name, String... more) throws Exception {
+    public Stock start(String name, String... more) throws Exception {
         TestMember member = new TestMember(name, members, folder.resolve(name));
         settings.accept(member);
         running.put(name, member.set(more));
@@ -46,22 +46,22 @@ final class TestCluster implements AutoCloseable {
         return object(name);
     }
 
-    void end(String... names) {
+    public void end(String... names) {
         Stream.of(names).parallel().forEach(each -> {
             objects.remove(each);
             running.remove(each).close();
         });
     }
 
-    TestMember member(String name) {
+    public TestMember member(String name) {
         return running.get(name);
     }
 
-    Stock object(String name) {
+    public Stock object(String name) {
         return objects.get(name);
     }
 
-    Path folder(String name) {
+    public Path folder(String name) {
         return folder.resolve(name).resolve("replica-" + name);
     }
 

@@ -1,5 +1,7 @@
 package dev.reknit.cluster;
 
+import dev.reknit.cluster.internal.calls.ClusterClock;
+import dev.reknit.cluster.internal.raft.Node;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.Event;
@@ -38,7 +40,7 @@ import net.bytebuddy.dynamic.ClassFileLocator;
 import org.apache.ratis.statemachine.StateMachine;
 
 /** A program in this JVM that has an environment and classes of its own, as another process has them. */
-final class TestMember implements AutoCloseable {
+public final class TestMember implements AutoCloseable {
     private static final String PACKAGE = "dev.reknit.cluster.woven.";
     private static final String WOVEN_AT = "woven.classes";
     private static final Path WOVEN =
@@ -95,7 +97,7 @@ final class TestMember implements AutoCloseable {
     }
 
     /** Addresses of members that nobody else uses, as they are configured. */
-    static String members(String... names) {
+    public static String members(String... names) {
         return Stream.of(names).map(each -> each + "=127.0.0.1:" + freePort()).collect(Collectors.joining(","));
     }
 
@@ -209,12 +211,12 @@ final class TestMember implements AutoCloseable {
         return (ClusterStore) Stores.of(environment).replicated("default", classes);
     }
 
-    Node node() throws ReflectiveOperationException {
+    public Node node() throws ReflectiveOperationException {
         return (Node) field(store(), "node").get(store());
     }
 
     /** Lets Ratis's log writer notify another state machine of its fsyncs and truncations. */
-    void interceptLogWriter(StateMachine instead) throws ReflectiveOperationException {
+    public void interceptLogWriter(StateMachine instead) throws ReflectiveOperationException {
         Object log = node().member().getRaftLog();
         Object writer = field(log, "fileLogWorker").get(log);
         field(writer, "stateMachine").set(writer, instead);

@@ -6,12 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Waits for what members do by themselves, in real time as Ratis has it. */
-final class Waiting {
+public final class Waiting {
     private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private Waiting() {}
 
-    static void until(Callable<Boolean> condition) throws Exception {
+    public static void until(Callable<Boolean> condition) throws Exception {
         long deadline = System.nanoTime() + LIMIT_NANOS;
         while (!condition.call()) {
             if (deadline - System.nanoTime() < 0) {

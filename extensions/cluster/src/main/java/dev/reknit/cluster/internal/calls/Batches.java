@@ -1,0 +1,104 @@
+package dev.reknit.cluster.internal.calls;
+
+import dev.reknit.cluster.internal.protocol.Answer;
+import dev.reknit.cluster.internal.protocol.Command;
+import dev.reknit.cluster.internal.protocol.Peer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has the calls of this member share entries of the log, since an entry costs Ratis far more than a call costs its object. A call is sent at once unless others are
+ * under way; all that have come meanwhile go as one {@link Command.Batch} when those are answered. It has no thread of its own. Safe for use by several threads.
+ */
+final class Batches {
+    /** While so many calls are under way, others wait. With one, two callers are slower than without batches; with more, batches are smaller. */
+    static final int BUSY = 2;
+
+    static final int MAX_CALLS = 256;
+
+    /** Longer calls go alone, so that no batch is too long for the log. */
+    static final int MAX_CALL_BYTES = 8 << 10;
+
+    /** An entry that is not answered for so long holds up no others: its leader may be gone. */
+    static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final BiFunction<Peer, byte[], CompletableFuture<byte[]>> log;
+    private final LongSupplier nanos;
+    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private final List<Entry> underWay = new ArrayList<>();
+
+    private record Waiting(Peer leader, Command.Call call, CompletableFuture<Answer> answer) {}
+
+    private record Entry(Peer leader, List<Waiting> calls, long sinceNanos) {
+        Command command() {
+            return calls.size() == 1
+                    ? calls.get(0).call
+                    : new Command.Batch(calls.stream().map(Waiting::call).toList());
+        }
+    }
+
+    /** {@code log} has a leader append an entry, without waiting or throwing, and completes with its {@link Answer}. */
+    Batches(BiFunction<Peer, byte[], CompletableFuture<byte[]>> log, LongSupplier nanos) {
+        this.log = log;
+        this.nanos = nanos;
+    }
+
+    /** Has a call of up to {@link #MAX_CALL_BYTES} appended. It fails as its entry does. Who waits for it has to call {@link #goOn} now and then. */
+    CompletableFuture<Answer> append(Peer leader, Command.Call call) {
+        Waiting one = new Waiting(leader, call, new CompletableFuture<>());
+        synchronized (this) {
+            waiting.add(one);
+        }
+        goOn();
+        return one.answer;
+    }
+
+    /** Sends what need not wait any longer. */
+    void goOn() {
+        for (Entry next = next(); next != null; next = next()) {
+            send(next);
+        }
+    }
+
+    private synchronized @Nullable Entry next() {
+        if (waiting.isEmpty()) {
+            return null;
+        }
+        long now = nanos.getAsLong();
+        underWay.removeIf(each -> now - each.sinceNanos >= OVERDUE_NANOS);
+        if (underWay.stream().mapToInt(each -> each.calls.size()).sum() >= BUSY) {
+            return null;
+        }
+        Entry next = new Entry(waiting.element().leader, new ArrayList<>(), now);
+        while (next.calls.size() < MAX_CALLS
+                && !waiting.isEmpty()
+                && waiting.element().leader.equals(next.leader)) {
+            next.calls.add(waiting.remove());
+        }
+        underWay.add(next);
+        return next;
+    }
+
+    private void send(Entry entry) {
+        var unused = log.apply(entry.leader, entry.command().encoded())
+                .thenApply(bytes -> Answer.read(bytes).split(entry.calls.size()))
+                .whenComplete((answers, failure) -> {
+                    for (int i = 0; i < entry.calls.size(); i++) {
+                        CompletableFuture<Answer> own = entry.calls.get(i).answer;
+                        boolean ignored =
+                                failure == null ? own.complete(answers.get(i)) : own.completeExceptionally(failure);
+                    }
+                    synchronized (this) {
+                        underWay.remove(entry);
+                    }
+                    goOn();
+                });
+    }
+}

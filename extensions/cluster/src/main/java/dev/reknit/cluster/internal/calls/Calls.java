@@ -1,0 +1,323 @@
+package dev.reknit.cluster.internal.calls;
+
+import dev.reknit.NoQuorumException;
+import dev.reknit.OutcomeUnknownException;
+import dev.reknit.cluster.internal.config.ClusterSettings;
+import dev.reknit.cluster.internal.members.Reports;
+import dev.reknit.cluster.internal.monitor.Monitor;
+import dev.reknit.cluster.internal.protocol.Answer;
+import dev.reknit.cluster.internal.protocol.Command;
+import dev.reknit.cluster.internal.protocol.Messages;
+import dev.reknit.cluster.internal.protocol.Peer;
+import dev.reknit.cluster.internal.protocol.Protocol;
+import dev.reknit.cluster.internal.protocol.Wire;
+import dev.reknit.cluster.internal.raft.Node;
+import dev.reknit.cluster.internal.raft.RatisSettings;
+import dev.reknit.cluster.internal.rpc.Connections;
+import dev.reknit.cluster.internal.rpc.Futures;
+import dev.reknit.cluster.internal.rpc.PeerService;
+import dev.reknit.cluster.internal.rpc.Request;
+import dev.reknit.cluster.internal.rpc.RequestException;
+import dev.reknit.cluster.internal.state.LiveReplica;
+import dev.reknit.cluster.internal.state.ReplicatedState;
+import dev.reknit.runtime.CallMemory;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.lock.Lease;
+import dev.reknit.runtime.store.ReplicatedStore;
+import dev.reknit.runtime.store.ReplicatedStore.Replica;
+import dev.reknit.runtime.store.SharedStore.Member;
+import dev.reknit.runtime.store.StoreException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a call to the leader until it is committed, always with the same number, so that it is applied once. The result
+ * is the leader's or this member's own, whichever comes first. Thread-safe.
+ */
+public final class Calls {
+    /** How often who waits for an answer looks whether there is another leader. More often slows a busy member. */
+    private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** How often who has no leader looks for one. */
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final ClusterSettings settings;
+    private final Node node;
+    private final Connections connections;
+    private final PendingCalls pending;
+    private final Reads reads;
+    private final Reports reports;
+    private final Monitor monitor;
+    private final ClockExchange clock;
+    private final Batches batches = new Batches(this::ask, System::nanoTime);
+
+    /** Whether the locks of this program are in this log. */
+    private volatile boolean fenced;
+
+    /** Waits for the outcome of a committed call that the members have yet to agree on. */
+    public interface OutcomeWaits {
+        /** Waits for the outcome of a call that this member has applied, or until it is certain that none will arrive. */
+        void awaitOutcome(Member object, CompletableFuture<?> outcome, String method);
+
+        /** Waits until the instances of a majority hold a call of which the log has only a hash. */
+        void awaitShared(Member object, long place, String method);
+    }
+
+    public Calls(
+            ClusterSettings settings,
+            Node node,
+            Connections connections,
+            PendingCalls pending,
+            Reads reads,
+            Reports reports,
+            Monitor monitor,
+            ClockExchange clock) {
+        this.settings = settings;
+        this.node = node;
+        this.connections = connections;
+        this.pending = pending;
+        this.reads = reads;
+        this.reports = reports;
+        this.monitor = monitor;
+        this.clock = clock;
+    }
+
+    public void answer(PeerService service, ReplicatedState state) {
+        service.onLater(Request.APPEND, from -> {
+            if (!state.isFormed(settings)) {
+                throw RequestException.notNow("the first start needs all members");
+            }
+            // The leader adds the secrets, since a caller that lags may not know of the upgrade.
+            node.checkLeads();
+            if (!clock.isReady()) {
+                throw RequestException.notNow("the leader has not compared its clock with the others yet");
+            }
+            return node.append(Command.read(Wire.readRest(from))
+                    .stamped(clock.millis(), state.protocol() >= Protocol.UUID_SECRETS)
+                    .encoded());
+        });
+        service.on(Request.UNMADE, from -> {
+            long index = from.readLong();
+            reads.awaitNewest("skip");
+            if (index < 1 || state.changed(each -> each.hasUnmade(index)).isEmpty()) {
+                throw RequestException.refused(
+                        "it is not stopped by that entry. If it has applied the call, deploy its version on the others");
+            }
+            return Wire.NOTHING;
+        });
+    }
+
+    /** Waits until the group has its members, and this one has all that is in its log. */
+    public void awaitFormed(ReplicatedState state, String method) {
+        if (!reads.await(() -> state.isFormed(settings))) {
+            throw reads.noMajority(method);
+        }
+        reads.awaitNewest(method);
+    }
+
+    void fence(boolean on) {
+        fenced = on;
+    }
+
+    /** As {@link dev.reknit.runtime.store.ReplicatedStore#call}. */
+    @Nullable
+    public Object make(
+            Replica replica,
+            @Nullable LiveReplica live,
+            byte[] call,
+            String method,
+            CallMemory memory,
+            OutcomeWaits outcomes)
+            throws Throwable {
+        String lost = Lease.lost();
+        if (lost != null && memory.content() == null) {
+            throw Messages.lockLost(replica.member(), lost);
+        }
+        PendingCalls.Pending sent =
+                memory.content() instanceof PendingCalls.Pending before ? before.again() : pending.begin();
+        memory.leave(sent);
+        PendingCalls.Made made;
+        try {
+            made = made(replica, live, call, method, sent, outcomes);
+            if (made.unsharedAt() > 0) {
+                outcomes.awaitShared(replica.member(), made.unsharedAt(), method);
+            }
+        } catch (OutcomeUnknownException unknown) {
+            memory.threw(unknown);
+            throw unknown;
+        } catch (RuntimeException notMade) {
+            made = PendingCalls.Made.of(new ReplicatedStore.Outcome(null, notMade), null);
+        }
+        pending.end(sent);
+        if (made.outcome().failure() != null) {
+            memory.clear(); // A result stays: a timeout may yet take its place, and lead to another attempt.
+        }
+        try {
+            return made.get(replica);
+        } catch (StateReadException newer) {
+            throw made.copy() == null
+                    ? newer
+                    : new OutcomeUnknownException(
+                            method + " is committed, but this version of the application cannot read its result: "
+                                    + newer.getMessage() + ". Update it",
+                            newer);
+        }
+    }
+
+    private PendingCalls.Made made(
+            Replica replica,
+            @Nullable LiveReplica live,
+            byte[] call,
+            String method,
+            PendingCalls.Pending sent,
+            OutcomeWaits outcomes) {
+        CompletableFuture<PendingCalls.Made> here = sent.made();
+        long[] tokens = fenced ? Lease.tokens() : Command.Call.NO_TOKENS;
+        Command command =
+                new Command.Call(tokens, pending.process(), sent.number(), clock.millis(), replica.member(), call);
+        Answer told = send(command, here, method, sent.isSent());
+        if (told != null && !here.isDone()) {
+            reads.wrote(told.index());
+            if (told.result().length > 0) {
+                here.complete(PendingCalls.Made.encoded(told.result(), 0));
+            } else if (reads.has(told.index())
+                    && !here.isDone()
+                    && (live == null || live.awaitBacklog(Long.MAX_VALUE))
+                    && !here.isDone()) {
+                outcomes.awaitOutcome(replica.member(), here, method);
+            }
+            if (!here.isDone()) {
+                throw new OutcomeUnknownException(
+                        method + " is committed, but member " + settings.self() + " does not have its result: "
+                                + (Thread.currentThread().isInterrupted()
+                                        ? "the thread was interrupted"
+                                        : "it lags far behind, its copy of the object was replaced meanwhile, or the call"
+                                                + " threw on a member with other code or settings")
+                                + ". Read the object before you call again",
+                        null);
+            }
+        }
+        return here.join();
+    }
+
+    /** Appends something that may be there twice; returns the index of its entry. */
+    public long append(Command command, String method) {
+        return Objects.requireNonNull(send(command, new CompletableFuture<>(), method, false))
+                .index();
+    }
+
+    /** Removes objects exactly once, and waits until this member has applied that. */
+    public void remove(List<Member> objects, boolean erase, String operation) {
+        PendingCalls.Pending numbered = pending.begin();
+        pending.end(numbered);
+        try {
+            if (!reads.has(
+                    append(new Command.Remove(pending.process(), numbered.number(), erase, objects), operation))) {
+                throw unknown(operation, null);
+            }
+        } catch (OutcomeUnknownException unknown) { // Another attempt would have another number.
+            throw new OutcomeUnknownException("Replicated", String.valueOf(unknown.getMessage()), unknown.getCause());
+        }
+    }
+
+    /** Returns the time of day by the majority of the members. */
+    long millis() {
+        return clock.millis();
+    }
+
+    /** As {@code Cluster.skip}. */
+    public void skip(long index) {
+        reads.awaitNewest("skip");
+        for (Peer each : node.peers()) {
+            try {
+                var unused = Futures.join(
+                        connections.ask(each, Request.UNMADE, to -> to.writeLong(index), settings.patience()));
+            } catch (RequestException no) {
+                throw RequestException.refused("each member must confirm that it has not applied the call of entry "
+                        + index + ", and " + each.name() + " does not: " + no.why());
+            }
+        }
+        reads.await(append(new Command.Skip(index), "skip"), "skip");
+    }
+
+    /**
+     * Sends a command until it is in the log of a majority.
+     *
+     * @param here completes if this member finds it there before anybody answers
+     * @param wasSent whether another attempt has sent it, and may have been heard
+     * @return what the leader says; null if {@code here} is done
+     */
+    private @Nullable Answer send(Command command, CompletableFuture<?> here, String method, boolean wasSent) {
+        byte[] entry = command.encoded();
+        if (entry.length > RatisSettings.MAX_BYTES - 1024) {
+            throw new StoreException(
+                    method + " was not called: its arguments take " + entry.length
+                            + " bytes; allowed: up to 4 MB less 1 kB. Pass them in several calls",
+                    null);
+        }
+        long deadline = System.nanoTime() + settings.patience().toNanos();
+        boolean maybeMade = wasSent;
+        RequestException last = null;
+        while (!here.isDone()) {
+            if (!reads.goesOn(deadline)) {
+                throw maybeMade ? unknown(method, last) : noLeader(method, last);
+            }
+            Peer leader = node.leader();
+            try {
+                if (leader != null) {
+                    return await(leader, offer(leader, command, entry), here, deadline);
+                }
+            } catch (RequestException no) {
+                last = no;
+                maybeMade |= no.mayBeDone();
+            }
+            Futures.await(here, LOOK_NANOS);
+        }
+        return null;
+    }
+
+    private CompletableFuture<Answer> offer(Peer leader, Command command, byte[] entry) {
+        return command instanceof Command.Call call
+                        && entry.length <= Batches.MAX_CALL_BYTES
+                        && reports.allKnowBatches()
+                ? batches.append(leader, call)
+                : ask(leader, entry).thenApply(Answer::read);
+    }
+
+    private CompletableFuture<byte[]> ask(Peer leader, byte[] entry) {
+        return connections.ask(leader, Request.APPEND, to -> to.write(entry), settings.answerTimeout());
+    }
+
+    private @Nullable Answer await(
+            Peer leader, CompletableFuture<Answer> sent, CompletableFuture<?> here, long deadline) {
+        CompletableFuture<?> either = CompletableFuture.anyOf(sent, here);
+        Futures.await(either, ANSWER_NANOS);
+        while (!either.isDone()) {
+            if (!reads.goesOn(deadline) || !leader.equals(node.leader())) {
+                throw RequestException.of(new TimeoutException("member " + leader + " has not answered"));
+            }
+            batches.goOn();
+            Futures.await(either, ANSWER_NANOS);
+        }
+        return here.isDone() ? null : Futures.join(sent);
+    }
+
+    private NoQuorumException noLeader(String method, @Nullable Throwable why) {
+        return reads.refusal(method, "has found no leader", why);
+    }
+
+    private OutcomeUnknownException unknown(String method, @Nullable Throwable why) {
+        return new OutcomeUnknownException(
+                method + " was sent, but no majority has confirmed it "
+                        + (Thread.currentThread().isInterrupted()
+                                ? "before the thread was interrupted"
+                                : "in " + settings.patience().toMillis() + " ms")
+                        + ". It may have been applied, or be applied later: read the object before you call again. "
+                        + monitor.advice(),
+                why);
+    }
+}

@@ -1,0 +1,72 @@
+package dev.reknit.cluster.internal.calls;
+
+import dev.reknit.cluster.internal.protocol.Protocol;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * The time of day by the majority of the members. Each reading of another member's clock is carried forward with the
+ * monotonic clock, so it stays valid while that member is down, and when this member's clock jumps. Thread-safe.
+ */
+public final class ClusterClock {
+    /** A clock that differs from the median by more than this is not used. */
+    static final long TOLERANCE_MILLIS = Protocol.CLOCK_TOLERANCE_MILLIS;
+
+    private final LongSupplier wall;
+    private final LongSupplier monotonic;
+    private final LongSupplier lastCall;
+
+    /** By member, its time of day minus the monotonic clock. */
+    private final Map<String, Long> offsets = new HashMap<>();
+
+    private volatile long[] sorted = {};
+
+    /** The clock of this machine; a part of the environment, so that tests can set it. */
+    public record Wall(LongSupplier millis) {}
+
+    /** All suppliers return milliseconds; {@code lastCall} is the time of the last call in the log. */
+    ClusterClock(LongSupplier wall, LongSupplier monotonic, LongSupplier lastCall) {
+        this.wall = wall;
+        this.monotonic = monotonic;
+        this.lastCall = lastCall;
+    }
+
+    /** Returns this member's time, or the median of all clocks if it is an outlier. */
+    long millis() {
+        long own = wall.getAsLong();
+        long now = monotonic.getAsLong();
+        long[] others = sorted;
+        long median = ranked(others.length / 2, own - now, others) + now;
+        // Of two medians the earlier does less harm, since time never goes back; unless the log has passed it.
+        if (others.length % 2 == 1 && median < lastCall.getAsLong() - TOLERANCE_MILLIS) {
+            median = ranked(others.length / 2 + 1, own - now, others) + now;
+        }
+        return Math.abs(own - median) <= TOLERANCE_MILLIS ? own : median;
+    }
+
+    /** Returns the element at an index of a sorted array, as if another value had been inserted. */
+    private static long ranked(int index, long inserted, long[] values) {
+        long atMost = index < values.length ? Math.min(inserted, values[index]) : inserted;
+        return index > 0 ? Math.max(atMost, values[index - 1]) : atMost;
+    }
+
+    /** Records the time that a member has just reported. A slow answer replaces no earlier reading. */
+    synchronized void read(String member, long millis, long roundTripMillis) {
+        if (roundTripMillis <= TOLERANCE_MILLIS / 2 || !offsets.containsKey(member)) {
+            offsets.put(member, millis - monotonic.getAsLong());
+            sort();
+        }
+    }
+
+    /** Forgets the members that have left. */
+    synchronized void retain(Collection<String> members) {
+        offsets.keySet().retainAll(members);
+        sort();
+    }
+
+    private void sort() {
+        sorted = offsets.values().stream().mapToLong(Long::longValue).sorted().toArray();
+    }
+}

@@ -1,0 +1,173 @@
+package dev.reknit.cluster.internal.calls;
+
+import dev.reknit.OutcomeUnknownException;
+import dev.reknit.cluster.ClusterCode;
+import dev.reknit.cluster.internal.monitor.Monitor;
+import dev.reknit.cluster.internal.protocol.Command.Call;
+import dev.reknit.cluster.internal.protocol.Messages;
+import dev.reknit.cluster.internal.state.ObjectState;
+import dev.reknit.cluster.internal.state.ReplicatedState;
+import dev.reknit.runtime.journal.OrderedCalls;
+import dev.reknit.runtime.store.ReplicatedStore.Outcome;
+import dev.reknit.runtime.store.ReplicatedStore.Replica;
+import dev.reknit.runtime.store.SharedStore.Member;
+import java.lang.ref.WeakReference;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** The calls of this process that were sent, and of which it has not made all itself yet. Safe for use by several threads. */
+public final class PendingCalls implements ReplicatedState.Listener {
+    private static final int LOOK_EVERY = 1_000;
+    private static final long FORGOTTEN_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private final Monitor monitor;
+    private final UUID process = UUID.randomUUID();
+    private final AtomicLong numbers = new AtomicLong();
+    private final Map<Long, Pending> waiting = new ConcurrentHashMap<>();
+
+    /**
+     * A call that was sent, or is about to be.
+     *
+     * @param number that it has in this process, however often it is sent
+     * @param made completes when this process has made it
+     * @param since when it began, by {@link System#nanoTime}
+     * @param isSent whether an attempt before this one has sent it
+     */
+    record Pending(long number, CompletableFuture<Made> made, long since, boolean isSent) {
+        Pending again() {
+            return new Pending(number, made, since, true);
+        }
+    }
+
+    /**
+     * The outcome of a call. It stays with the caller's thread, so it must not keep the object alive: a result may be a
+     * part of the state.
+     *
+     * @param outcome has the result only if that is a plain value
+     * @param copy of the result, taken before the next call could change it; null if it needs none, or cannot be saved
+     * @param unsaved holds a result that cannot be saved
+     * @param unsharedAt as {@link ReplicatedState.Listener#decided}
+     */
+    record Made(
+            Outcome outcome,
+            byte @Nullable [] copy,
+            @Nullable Unsaved unsaved,
+            long unsharedAt) {
+        private static final Outcome RETURNED = new Outcome(null, null);
+
+        static Made of(Outcome outcome, @Nullable Replica replica) {
+            Object result = outcome.result();
+            if (replica == null || result == null || OrderedCalls.isValue(result)) {
+                return new Made(outcome, null, null, 0);
+            }
+            byte[] copy = replica.encode(result);
+            return new Made(RETURNED, copy, copy == null ? new Unsaved(result) : null, 0);
+        }
+
+        static Made encoded(byte[] result, long unsharedAt) {
+            return new Made(RETURNED, result, null, unsharedAt);
+        }
+
+        @Nullable
+        Object get(Replica replica) throws Throwable {
+            if (outcome.failure() != null) {
+                throw outcome.failure();
+            } else if (unsaved != null) {
+                return unsaved.take();
+            }
+            return copy == null ? outcome.result() : replica.decode(copy);
+        }
+    }
+
+    /** A result that cannot be copied. It is held weakly once an attempt has taken it. */
+    static final class Unsaved {
+        private final WeakReference<Object> result;
+
+        @SuppressWarnings("UnusedVariable") // It keeps the result reachable.
+        private volatile @Nullable Object untaken;
+
+        private Unsaved(Object result) {
+            this.result = new WeakReference<>(result);
+            this.untaken = result;
+        }
+
+        private Object take() {
+            Object taken = result.get();
+            untaken = null;
+            if (taken == null) {
+                throw new OutcomeUnknownException(
+                        "Replicated", "The call is committed, but its result went to an attempt that timed out", null);
+            }
+            return taken;
+        }
+    }
+
+    public PendingCalls(Monitor monitor) {
+        this.monitor = monitor;
+    }
+
+    /** What tells the calls of this process from others. */
+    UUID process() {
+        return process;
+    }
+
+    /** Takes a number for a call. */
+    Pending begin() {
+        Pending begun = new Pending(numbers.incrementAndGet(), new CompletableFuture<>(), System.nanoTime(), false);
+        waiting.put(begun.number, begun);
+        if (begun.number % LOOK_EVERY == 0) {
+            waiting.values().removeIf(each -> begun.since - each.since > FORGOTTEN_NANOS);
+        }
+        return begun;
+    }
+
+    public boolean hasCalled() {
+        return numbers.get() > 0;
+    }
+
+    /** Its outcome is known. One that is not may be asked for by another attempt. */
+    void end(Pending call) {
+        waiting.remove(call.number);
+    }
+
+    @Override
+    public boolean made(Call call, Outcome outcome, @Nullable Replica replica) {
+        Pending known = own(call);
+        return known != null && known.made.complete(Made.of(outcome, replica));
+    }
+
+    @Override
+    public void decided(Call call, byte[] result, long unsharedAt) {
+        Pending known = own(call);
+        boolean unused = known != null && known.made.complete(Made.encoded(result, unsharedAt));
+    }
+
+    private @Nullable Pending own(Call call) {
+        return call.process().equals(process) ? waiting.get(call.number()) : null;
+    }
+
+    @Override
+    public void overruled(Member object) {
+        monitor.troubled(ClusterCode.CLUSTER_OUTCOME_DIFFERS.with(object.name()));
+    }
+
+    @Override
+    public void stopped(ObjectState.Stuck stuck) {
+        monitor.stuck(stuck);
+    }
+
+    @Override
+    public void unsaved(Member object, RuntimeException why) {
+        monitor.troubled(ClusterCode.CLUSTER_OBJECT_NOT_SAVED.with(Messages.text(object), why));
+    }
+
+    @Override
+    public void skipped(Member object, long index) {
+        monitor.skipped(object, index);
+    }
+}

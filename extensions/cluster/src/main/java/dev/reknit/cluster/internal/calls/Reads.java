@@ -1,0 +1,159 @@
+package dev.reknit.cluster.internal.calls;
+
+import dev.reknit.NoQuorumException;
+import dev.reknit.cluster.internal.config.ClusterSettings;
+import dev.reknit.cluster.internal.monitor.Monitor;
+import dev.reknit.cluster.internal.raft.Machine;
+import dev.reknit.cluster.internal.raft.Node;
+import dev.reknit.cluster.internal.rpc.Connections;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/** Waits until the state of this member has all calls that have returned anywhere. Safe for use by several threads. */
+public final class Reads {
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final ClusterSettings settings;
+    private final Node node;
+    private final Connections connections;
+    private final Monitor monitor;
+    private final QuorumReads quorum;
+
+    /** The last entry that this program has seen the effect of. */
+    private final AtomicLong seen = new AtomicLong();
+
+    /** Until when the state is young enough for reads that ask nobody. */
+    private volatile long youngNanos = System.nanoTime();
+
+    private volatile boolean caughtUp;
+
+    public Reads(ClusterSettings settings, Node node, Connections connections, Monitor monitor) {
+        this.settings = settings;
+        this.node = node;
+        this.connections = connections;
+        this.monitor = monitor;
+        this.quorum = new QuorumReads(settings, node, connections);
+    }
+
+    /** Waits for the calls that have returned, unless that was done since this member started. */
+    public void awaitOnce(String method) {
+        if (!caughtUp) {
+            awaitNewest(method);
+        }
+    }
+
+    /** A call of this program has returned. */
+    void wrote(long index) {
+        seen.accumulateAndGet(index, Math::max);
+    }
+
+    /** Returns the last entry whose effect this process may have seen. */
+    public long seen() {
+        return Math.max(seen.get(), node.machine().applied().getIndex());
+    }
+
+    /** Waits for the calls of this program, and for those of others that are older than {@code maxReadAge}. */
+    public void awaitRecent(String method) {
+        if (youngNanos - System.nanoTime() > 0) {
+            await(seen.get(), method);
+        } else {
+            awaitNewest(method);
+        }
+    }
+
+    /**
+     * Waits for all calls that have returned by now.
+     *
+     * @param method that is about to read, for messages
+     * @throws NoQuorumException if that takes too long
+     */
+    public void awaitNewest(String method) {
+        long began = System.nanoTime();
+        long deadline = began + settings.patience().toNanos();
+        TermIndex end = end(deadline);
+        if (end == null || !await(() -> node.machine().applied().compareTo(end) >= 0, deadline)) {
+            throw noMajority(method);
+        }
+        wrote(node.machine().applied().getIndex());
+        caughtUp = true;
+        youngNanos = began + settings.maxReadAge().toNanos();
+    }
+
+    private @Nullable TermIndex end(long deadline) {
+        while (goesOn(deadline)) {
+            try {
+                return quorum.end().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException | ExecutionException unanswered) {
+                LockSupport.parkNanos(LONGEST_PAUSE_NANOS / 2);
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        return null;
+    }
+
+    /** Whether the state has an entry in time that is certain. */
+    public boolean has(long index) {
+        return await(() -> node.machine().applied().getIndex() >= index);
+    }
+
+    /** The same; throws a {@link NoQuorumException} if not. */
+    public void await(long index, String method) {
+        if (!has(index)) {
+            throw noMajority(method);
+        }
+    }
+
+    /** Whether entries make something true in time. */
+    public boolean await(BooleanSupplier condition) {
+        return await(condition, System.nanoTime() + settings.patience().toNanos());
+    }
+
+    private boolean await(BooleanSupplier condition, long deadline) {
+        long pause = FIRST_PAUSE_NANOS;
+        long next = System.nanoTime();
+        while (true) {
+            Machine machine = node.machine();
+            TermIndex before = machine.applied();
+            if (condition.getAsBoolean()) {
+                return true;
+            } else if (!goesOn(deadline)) {
+                return false;
+            } else if (System.nanoTime() - next >= 0) {
+                node.hurry();
+                next = System.nanoTime() + pause;
+                pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+            }
+            machine.awaitAfter(before, next - System.nanoTime());
+        }
+    }
+
+    /** Whether who waits is to go on with that. */
+    public boolean goesOn(long deadline) {
+        return deadline - System.nanoTime() > 0
+                && !connections.isClosed()
+                && !Thread.currentThread().isInterrupted();
+    }
+
+    public NoQuorumException noMajority(String method) {
+        return refusal(method, "has not reached a majority", null);
+    }
+
+    /** {@code what} this member has failed to do. */
+    public NoQuorumException refusal(String method, String what, @Nullable Throwable cause) {
+        String why = what + " for " + settings.patience().toMillis() + " ms. " + monitor.advice();
+        if (connections.isClosed()) {
+            why = "was closed";
+        } else if (Thread.currentThread().isInterrupted()) {
+            why = what + " before the thread was interrupted";
+        }
+        return new NoQuorumException(method + " was not called: member " + settings.self() + " " + why, cause);
+    }
+}

@@ -1,0 +1,112 @@
+package dev.reknit.cluster.internal.config;
+
+import dev.reknit.runtime.store.StoreSettings;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Mutual TLS between members, from a shared secret or from PEM files. Reloaded credentials apply to new connections;
+ * established ones continue.
+ */
+public final class Tls {
+    public static final Set<String> WORDS = Set.of(
+            SharedSecret.SECRET, SharedSecret.SECONDARY, PemFiles.CERTIFICATE, PemFiles.PRIVATE_KEY, PemFiles.TRUST);
+
+    private static final Duration LONGEST_WARNING = Duration.ofDays(14);
+
+    private final Credentials credentials;
+    private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
+    private final GrpcTlsConfig config;
+    private Identity identity;
+
+    /** A private key with its certificate chain, leaf first. */
+    record Identity(PrivateKey key, List<X509Certificate> chain) {}
+
+    /** A source of credentials. One thread at a time loads it. */
+    interface Credentials {
+        /**
+         * Reads the source and updates {@link #trust}. Returns the same instance until the source changes.
+         *
+         * @throws IllegalArgumentException if the source is invalid; nothing has changed then
+         */
+        Identity load();
+
+        X509ExtendedTrustManager trust();
+    }
+
+    private Tls(Credentials credentials, GrpcTlsConfig.Builder builder) {
+        this.credentials = credentials;
+        identity = present(credentials.load());
+        config = builder.setMutualTls(true)
+                .setSslProvider(SslProvider.JDK)
+                .setKeyManager(keys)
+                .setTrustManager(credentials.trust())
+                .build();
+    }
+
+    /** Returns null if no credentials are configured. */
+    static @Nullable Tls of(StoreSettings settings) {
+        boolean bySecret = isAnySet(settings, SharedSecret.SECRET, SharedSecret.SECONDARY);
+        boolean byCertificates = isAnySet(settings, PemFiles.CERTIFICATE, PemFiles.PRIVATE_KEY, PemFiles.TRUST);
+        if (bySecret && byCertificates) {
+            throw new IllegalArgumentException(
+                    "Store " + settings.name() + " has a secret and certificates; allowed: one of the two");
+        } else if (bySecret) {
+            return new Tls(
+                    new SharedSecret(settings), GrpcTlsConfig.newBuilder().setProtocols("TLSv1.3"));
+        }
+        return byCertificates ? new Tls(new PemFiles(settings), GrpcTlsConfig.newBuilder()) : null;
+    }
+
+    private static boolean isAnySet(StoreSettings settings, String... properties) {
+        return Stream.of(properties).anyMatch(each -> !settings.text(each, "").isEmpty());
+    }
+
+    public GrpcTlsConfig config() {
+        return config;
+    }
+
+    /**
+     * Reads the credentials again, and returns whether they have changed. For one thread.
+     *
+     * @throws IllegalArgumentException if the new ones are invalid; the previous ones stay in use
+     */
+    @SuppressWarnings("ReferenceEquality") // After a change of trust alone, the identity is new but equal.
+    public boolean reload() {
+        Identity loaded = credentials.load();
+        if (loaded == identity) {
+            return false;
+        }
+        identity = present(loaded);
+        return true;
+    }
+
+    /** Returns the first certificate of the chain that is overdue for renewal. For the thread that reloads. */
+    public Optional<X509Certificate> expiring(Instant now) {
+        return identity.chain().stream().filter(each -> expiresSoon(each, now)).findFirst();
+    }
+
+    private Identity present(Identity next) {
+        keys.updateIdentityCredentials(next.chain().toArray(X509Certificate[]::new), next.key());
+        return next;
+    }
+
+    /** Automatic renewal is overdue in the last fifth of a certificate's lifetime. */
+    private static boolean expiresSoon(X509Certificate certificate, Instant now) {
+        Instant end = certificate.getNotAfter().toInstant();
+        Duration fifth =
+                Duration.between(certificate.getNotBefore().toInstant(), end).dividedBy(5);
+        return now.isAfter(end.minus(fifth)) && now.isAfter(end.minus(LONGEST_WARNING));
+    }
+}

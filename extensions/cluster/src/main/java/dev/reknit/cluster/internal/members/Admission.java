@@ -1,0 +1,233 @@
+package dev.reknit.cluster.internal.members;
+
+import dev.reknit.cluster.ClusterCode;
+import dev.reknit.cluster.internal.config.ClusterSettings;
+import dev.reknit.cluster.internal.monitor.Monitor;
+import dev.reknit.cluster.internal.protocol.Messages;
+import dev.reknit.cluster.internal.protocol.Protocol;
+import dev.reknit.cluster.internal.protocol.Report;
+import dev.reknit.cluster.internal.raft.Node;
+import dev.reknit.cluster.internal.rpc.RequestException;
+import dev.reknit.runtime.store.MemberStatus;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings this member into its cluster, and back into it after a failure. A member with an empty folder may be new, or
+ * may have lost its acknowledgements and votes, so it does not vote until the leader admits it ({@link Membership}). A
+ * member with damaged files is rebuilt the same way. One that cannot write stops until its disk accepts writes again.
+ *
+ * <p>If all members are running and none has a group, one founds it: the first by name among those with existing data,
+ * or else among all. For one thread.
+ */
+public final class Admission {
+    private static final long MIN_RESTART_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_RESTART_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final ClusterSettings settings;
+    private final Node node;
+    private final Reports reports;
+    private final Membership membership;
+    private final Monitor monitor;
+    private long restartedNanos = System.nanoTime() - MAX_RESTART_NANOS;
+    private long restartDelayNanos = MIN_RESTART_NANOS;
+    private boolean awaitsDisk;
+
+    public Admission(ClusterSettings settings, Node node, Reports reports, Membership membership, Monitor monitor) {
+        this.settings = settings;
+        this.node = node;
+        this.reports = reports;
+        this.membership = membership;
+        this.monitor = monitor;
+    }
+
+    /** Takes the next step, if this member is not in the group. */
+    public void goOn(List<Report> all) throws IOException {
+        String storageFailure = node.storageFailure();
+        if (storageFailure == null) {
+            reportRecovery();
+        }
+        if (node.isFenced()) {
+            monitor.out(ClusterCode.CLUSTER_MEMBER_FENCED, Messages.FORMER_MEMBER);
+        } else if (storageFailure != null) {
+            awaitDisk(storageFailure);
+        } else if (settings.isListener()) {
+            listen(all);
+        } else if (isReplaced(all)) {
+            node.fence();
+        } else {
+            vote(all);
+        }
+    }
+
+    private void awaitDisk(String failure) throws IOException {
+        awaitsDisk = true;
+        monitor.storageFailed(failure);
+        node.suspend(failure);
+        if (isRestartDue() && node.probeDisk() == null) {
+            node.start();
+            reportRecovery();
+        }
+    }
+
+    /** The first start after the disk is back may fail for another reason, so any later one counts too. */
+    private void reportRecovery() {
+        if (awaitsDisk && !node.hasEnded()) {
+            awaitsDisk = false;
+            monitor.storageRecovered();
+        }
+    }
+
+    private boolean isReplaced(List<Report> all) {
+        long own = node.generation();
+        return own != Report.NO_GENERATION && all.stream().anyMatch(each -> each.generation() > own);
+    }
+
+    /** A listener has promised nothing, so it restarts with an empty log after any failure. */
+    private void listen(List<Report> all) throws IOException {
+        Report own = reports.own();
+        Report leader = leader(all, own);
+        if (node.hasEnded()) {
+            restart();
+        } else if (isReplaced(all) || node.hasMissedMembers()) {
+            node.start();
+        } else if (leader != null && !leader.knows(own.peer())) {
+            apply(leader);
+        } else if (node.member() != null) {
+            monitor.admitted();
+        } else if (leader == null) {
+            monitor.waiting("the voting members have no leader that could admit it");
+        }
+    }
+
+    private void vote(List<Report> all) throws IOException {
+        Report own = reports.own();
+        Report leader = leader(all, own);
+        String damage = node.damage();
+        if (damage != null) {
+            rebuild(leader, "its files are damaged (" + damage + ")");
+        } else if (leader != null && !leader.knows(own.peer()) && isCertain(leader, own)) {
+            if (own.knows(own.peer()) || node.hasEnded()) {
+                monitor.renewed("it was removed from the cluster", node.startAsNewMember());
+            }
+            apply(leader);
+        } else if (node.hasEnded()) {
+            restart();
+        } else if (node.hasMissedMembers()) {
+            node.start();
+        } else if (own.votes()) {
+            monitor.admitted();
+        } else if (all.stream().allMatch(each -> each.peers().isEmpty() && !each.stopped())
+                && own.peers().isEmpty()) {
+            found(all, own);
+        } else if (leader == null) {
+            monitor.waiting("the others have no leader that could admit it"
+                    + (own.inherits() ? ". To found a new cluster from its data, start them with empty folders" : ""));
+        } else if (own.peers().isEmpty() && leader.knows(own.peer())) {
+            rebuild(leader, "its log is missing");
+        }
+    }
+
+    /** The leader may be one that this member has not heard of. */
+    private @Nullable Report leader(List<Report> all, Report own) {
+        Report newest =
+                all.stream().max(Comparator.comparing(Report::peersIndex)).orElse(own);
+        return leader(all)
+                .or(() ->
+                        newest.peersIndex() > own.peersIndex() ? leader(reports.of(newest.peers())) : Optional.empty())
+                .orElse(null);
+    }
+
+    private static Optional<Report> leader(List<Report> all) {
+        return all.stream()
+                .filter(each -> each.role() == MemberStatus.Role.LEADER)
+                .max(Comparator.comparing(Report::term));
+    }
+
+    /** Whether the members that a leader names are agreed on, and not of before what this one knows. */
+    private static boolean isCertain(Report leader, Report own) {
+        return leader.applied() >= leader.peersIndex() && leader.peersIndex() >= own.peersIndex();
+    }
+
+    private void rebuild(@Nullable Report leader, String why) throws IOException {
+        if (leader != null && reports.haveMajority(leader.peers())) {
+            monitor.renewed(why, node.startAsNewMember());
+        } else {
+            monitor.out(
+                    ClusterCode.CLUSTER_REBUILD_BLOCKED,
+                    why
+                            + ". It is rebuilt when the others have a majority without it; if they are lost, see reknit recover --help");
+        }
+    }
+
+    /** Backs off while restarts do not last. */
+    private boolean isRestartDue() {
+        long elapsed = System.nanoTime() - restartedNanos;
+        if (elapsed < restartDelayNanos) {
+            return false;
+        }
+        restartedNanos += elapsed;
+        restartDelayNanos = elapsed > 2 * MAX_RESTART_NANOS
+                ? MIN_RESTART_NANOS
+                : Math.min(restartDelayNanos + MIN_RESTART_NANOS, MAX_RESTART_NANOS);
+        return true;
+    }
+
+    private void restart() throws IOException {
+        if (isRestartDue()) {
+            monitor.out(
+                    ClusterCode.CLUSTER_SERVER_RESTARTING, "its Raft server stopped; see the log of org.apache.ratis");
+            node.start();
+        }
+    }
+
+    private void apply(Report leader) throws IOException {
+        node.enter(false, leader.generation());
+        try {
+            membership.apply(leader.peer());
+        } catch (RequestException no) {
+            if (no.isFinal()) {
+                monitor.out(ClusterCode.CLUSTER_ADMISSION_REJECTED, no.why());
+            } else {
+                monitor.waiting(no.why());
+            }
+        }
+    }
+
+    private void found(List<Report> all, Report own) throws IOException {
+        for (Report each : all) {
+            if (!each.answers()) {
+                monitor.waiting("the first start needs all members");
+                return;
+            } else if (!each.configured().equals(own.configured())) {
+                monitor.out(
+                        ClusterCode.CLUSTER_MEMBER_LISTS_DIFFER,
+                        "it has the members " + own.configured() + ", and "
+                                + each.peer().name() + " has " + each.configured()
+                                + ". Give all the same list for the first start");
+                return;
+            }
+        }
+        List<String> conflicting = reports.conflictingStores(all);
+        if (!conflicting.isEmpty()) {
+            monitor.out(
+                    ClusterCode.CLUSTER_STORES_CONFLICT,
+                    "the folders of members " + conflicting + " hold different stores, and a cluster starts from one."
+                            + " Keep the right one, move the others away, and restart those members");
+        } else if (all.stream()
+                .filter(Report::inherits)
+                .findFirst()
+                .orElse(all.get(0))
+                .peer()
+                .equals(own.peer())) {
+            membership.checkAddress(own.peer());
+            // Existing data may come from an earlier cluster, whose members must not mix with this one's.
+            boolean succeeds = own.inherits() && all.stream().allMatch(each -> each.protocol() >= Protocol.REMOVAL);
+            node.enter(true, succeeds ? System.currentTimeMillis() : 0);
+        }
+    }
+}

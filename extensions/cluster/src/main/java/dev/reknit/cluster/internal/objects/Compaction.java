@@ -1,0 +1,115 @@
+package dev.reknit.cluster.internal.objects;
+
+import dev.reknit.cluster.internal.config.ClusterSettings;
+import dev.reknit.cluster.internal.state.ObjectState;
+import dev.reknit.cluster.internal.state.ReplicatedState;
+import dev.reknit.runtime.durable.ReplicaStandIns;
+import dev.reknit.runtime.store.ReplicatedStore.Saved;
+import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Folds calls into the states of their objects, so that heap and snapshots do not grow with history. For a passive
+ * object a temporary stand-in executes the calls. If its class allows none, the state is copied from a member that has
+ * executed them, which the caller's member has. Neither holds the monitor of the state. Thread-safe.
+ */
+public final class Compaction {
+    private final ReplicatedState state;
+    private final StateTransfers transfers;
+    private final ReplicaStandIns standIns;
+    private final boolean usesStandIns;
+
+    /** Until then, members that are still starting are waited for before calls from a snapshot are replayed. */
+    private final long waitUntilNanos;
+
+    public Compaction(
+            ClusterSettings settings, ReplicatedState state, StateTransfers transfers, ReplicaStandIns standIns) {
+        this.state = state;
+        this.transfers = transfers;
+        this.standIns = standIns;
+        this.usesStandIns = settings.standIns();
+        this.waitUntilNanos = System.nanoTime() + settings.patience().toNanos();
+        state.beforeSnapshot(this::compactLastCalls);
+    }
+
+    /** Compacts the objects for which that is cheap. */
+    void compactSmall() {
+        compact(ObjectState::isCheapToSave, System.nanoTime() - waitUntilNanos < 0);
+    }
+
+    public void compactAll() {
+        compact(any -> true, false);
+    }
+
+    void compactPassive() {
+        compact(ObjectState::isPassive, false);
+    }
+
+    /** Compacts a passive object as far as a stand-in can. */
+    void compact(ObjectState object) {
+        if (object.isUnconfirmed()) {
+            confirm(List.of(object), false);
+        }
+        var unused = stateOf(state.view(object));
+    }
+
+    private void compact(Predicate<ObjectState> which, boolean waitsForMembers) {
+        confirm(state.changed(ObjectState::isUnconfirmed), waitsForMembers);
+        state.changed(which.and(each -> each.hasCalls() && !each.isPassive()))
+                .forEach(each -> state.with(each, ObjectState::save));
+        List<ObjectState> left = new ArrayList<>();
+        for (ObjectState each : state.changed(which.and(ObjectState::needsCompaction))) {
+            ObjectState.View view = state.view(each);
+            if (stateOf(view) == null) {
+                left.add(each);
+            }
+        }
+        boolean unused = transfers.copy(left, transfers.others(), ObjectState::needsCompaction);
+    }
+
+    /** Prefers the state of another member to a replay of the calls that a snapshot has retained. */
+    void confirm(List<ObjectState> objects, boolean waitsForMembers) {
+        if (transfers.copy(objects, transfers.others(), ObjectState::isUnconfirmed) || !waitsForMembers) {
+            objects.forEach(each -> each.unconfirmed(false));
+        }
+    }
+
+    /** Runs on the thread that applies the log. It loads no class, since an initializer may wait for that thread. */
+    private void compactLastCalls() {
+        for (ObjectState each : state.changed(ObjectState::needsCompaction)) {
+            var unused = replay(state.view(each));
+        }
+    }
+
+    /** Returns the state after all calls of a view; null if this member cannot compute it. */
+    byte @Nullable [] stateOf(ObjectState.View view) {
+        if (usesStandIns && !view.saved().later().isEmpty()) {
+            standIns.findClass(view.of().object(), view.saved().state());
+        }
+        return replay(view);
+    }
+
+    private byte @Nullable [] replay(ObjectState.View view) {
+        ObjectState object = view.of();
+        if (view.saved().later().isEmpty()) {
+            return view.saved().state();
+        } else if (!standIns.supports(object.object())
+                || object.isUnconfirmed()
+                || !state.test(object, each -> each.isPassive() && !each.hasStandInFailed())) {
+            return null;
+        }
+        Saved all = view.saved();
+        List<TimedCall> plain = all.later().stream()
+                .takeWhile(each -> each.index() < view.comparedFrom())
+                .toList();
+        if (plain.isEmpty()) {
+            return null;
+        }
+        Saved result = standIns.replay(object.object(), new Saved(all.state(), all.index(), plain));
+        state.with(object, each -> each.compacted(view, result));
+        return result == null || result.index() < view.lastIndex() ? null : result.state();
+    }
+}

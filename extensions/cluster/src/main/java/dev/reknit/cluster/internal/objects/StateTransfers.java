@@ -1,0 +1,171 @@
+package dev.reknit.cluster.internal.objects;
+
+import dev.reknit.cluster.internal.calls.Reads;
+import dev.reknit.cluster.internal.monitor.Monitor;
+import dev.reknit.cluster.internal.protocol.Peer;
+import dev.reknit.cluster.internal.protocol.Wire;
+import dev.reknit.cluster.internal.raft.Node;
+import dev.reknit.cluster.internal.rpc.Connections;
+import dev.reknit.cluster.internal.rpc.Futures;
+import dev.reknit.cluster.internal.rpc.PeerService;
+import dev.reknit.cluster.internal.rpc.Request;
+import dev.reknit.cluster.internal.rpc.RequestException;
+import dev.reknit.cluster.internal.state.ObjectState;
+import dev.reknit.cluster.internal.state.ReplicatedState;
+import dev.reknit.runtime.store.ReplicatedStore.Saved;
+import dev.reknit.runtime.store.SharedStore.Member;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Copies the states of objects between members. Thread-safe. */
+public final class StateTransfers {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration PING = Duration.ofSeconds(2);
+    private static final String OPERATION = "A state transfer";
+    private static final int MAX_OBJECTS = 500;
+
+    /** An answer ends with the object that exceeds this. */
+    private static final int MAX_BYTES = 8 << 20;
+
+    private final Node node;
+    private final ReplicatedState state;
+    private final Connections connections;
+    private final Reads reads;
+    private final Monitor monitor;
+
+    public StateTransfers(Node node, ReplicatedState state, Connections connections, Reads reads, Monitor monitor) {
+        this.node = node;
+        this.state = state;
+        this.connections = connections;
+        this.reads = reads;
+        this.monitor = monitor;
+    }
+
+    public void answer(PeerService service) {
+        service.on(Request.STATES, from -> {
+            reads.awaitNewest(OPERATION);
+            return Wire.bytes(to -> {
+                while (from.available() > 0 && to.size() < MAX_BYTES) {
+                    Saved saved = state.transferable(Wire.readObject(from));
+                    long atLeast = from.readLong();
+                    boolean has = saved != null
+                            && saved.index() >= atLeast
+                            && (saved.index() > 0 || saved.later().isEmpty());
+                    to.writeBoolean(has);
+                    if (saved != null && has) {
+                        Wire.write(new Saved(saved.state(), saved.index(), List.of()), to);
+                    }
+                }
+            });
+        });
+        service.on(Request.OBJECT, from -> {
+            reads.awaitNewest(OPERATION);
+            Saved saved = state.transferable(Wire.readObject(from));
+            if (saved == null || !saved.later().isEmpty()) {
+                throw RequestException.notNow("it has not executed all calls of the object");
+            }
+            return Wire.bytes(to -> Wire.write(saved, to));
+        });
+    }
+
+    /** Returns the other members, voters first. A listener may be the only one that has executed a call. */
+    List<Peer> others() {
+        return Stream.concat(node.peers().stream(), node.listeners().stream())
+                .filter(each -> !each.name().equals(node.self().name()))
+                .toList();
+    }
+
+    /**
+     * Asks one member after the other for the objects that still need a state.
+     *
+     * @return false if a member that had to be asked did not answer
+     */
+    boolean copy(List<ObjectState> objects, List<Peer> sources, Predicate<ObjectState> needs) {
+        boolean answered = true;
+        for (Peer source : sources) {
+            List<ObjectState> left =
+                    objects.stream().filter(each -> state.test(each, needs)).toList();
+            try {
+                for (int at = 0; at < left.size(); ) {
+                    for (Saved each : fetch(left.subList(at, Math.min(left.size(), at + MAX_OBJECTS)), source)) {
+                        adopt(left.get(at++), each, needs);
+                    }
+                }
+            } catch (RequestException away) {
+                answered = false;
+            }
+        }
+        return answered;
+    }
+
+    private void adopt(ObjectState object, @Nullable Saved saved, Predicate<ObjectState> needs) {
+        if (saved == null) {
+            return;
+        }
+        if (!reads.await(() ->
+                node.machine().place() >= saved.index() && object.decisions().undecidedFrom() > saved.index())) {
+            throw RequestException.notNow("this member lags");
+        }
+        boolean unused = state.test(object, each -> needs.test(each) && each.adopt(saved));
+    }
+
+    /** Returns the states of the first objects, at least one; null for those that the source cannot provide. */
+    private List<@Nullable Saved> fetch(List<ObjectState> objects, Peer source) {
+        List<@Nullable Saved> states = new ArrayList<>();
+        try {
+            byte[] answer = ask(source, Request.STATES, to -> {
+                for (ObjectState each : objects) {
+                    Saved own = state.view(each).saved();
+                    boolean replaces = own.later().isEmpty() || each.repaired() != null;
+                    ObjectState.Gap gap = state.get(each, ObjectState::gap);
+                    Wire.write(each.object(), to);
+                    long first = replaces ? own.index() : own.later().get(0).index();
+                    to.writeLong(gap == null ? first : gap.place());
+                }
+            });
+            return Wire.read(answer, from -> {
+                while (from.available() > 0) {
+                    states.add(from.readBoolean() ? Wire.readSaved(from, true) : null);
+                }
+                return states;
+            });
+        } catch (RequestException no) {
+            if (!no.isUnknownRequest()) {
+                throw no;
+            }
+            objects.forEach(each -> states.add(fetchFromOlderRelease(each.object(), source)));
+            return states;
+        }
+    }
+
+    private @Nullable Saved fetchFromOlderRelease(Member object, Peer source) {
+        try {
+            byte[] answer = ask(source, Request.OBJECT, to -> Wire.write(object, to));
+            return Wire.read(answer, from -> Wire.readSaved(from, true));
+        } catch (RequestException hasNone) {
+            return null;
+        }
+    }
+
+    /** A large state takes long, so a member that stalls is recognized by its missing reports. */
+    private byte[] ask(Peer source, Request request, Wire.Writer content) {
+        if (node.listeners().contains(source)) { // Only voters are asked for reports all the time.
+            var unused = Futures.join(connections.ask(source, Request.CLOCK, to -> {}, PING));
+        }
+        CompletableFuture<byte[]> answer = null;
+        while (monitor.reaches(source) && !Thread.currentThread().isInterrupted()) {
+            answer = answer == null ? connections.ask(source, request, content, LIMIT) : answer;
+            Futures.await(answer, TimeUnit.MILLISECONDS.toNanos(200));
+            if (answer.isDone()) {
+                return Futures.join(answer);
+            }
+        }
+        throw RequestException.notNow("member " + source.name() + " is unreachable");
+    }
+}

@@ -1,0 +1,141 @@
+package dev.reknit.cluster.internal.protocol;
+
+import dev.reknit.runtime.store.MemberStatus.Role;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a member says of itself.
+ *
+ * @param applied the last entry that its state has
+ * @param peersIndex the entry that names the {@code peers}
+ * @param inherits whether it has a store from the time when it was alone
+ * @param configured its list of members
+ * @param problem empty if there is none
+ * @param peers the members, as far as it knows; none if it is new
+ * @param batched as {@code ReplicatedState.batched}; negative if it has not said, as versions do that know no batches
+ * @param protocol the newest {@link Protocol} version that it supports
+ * @param generation distinguishes a cluster that was recovered from its predecessors: the time at which it was founded
+ *     from existing data, otherwise 0. {@link #NO_GENERATION} for a member without a log
+ * @param stopped whether its server is stopped, so that empty {@code peers} do not mean that it is new
+ * @param listeners the non-voting members, as far as it knows
+ */
+public record Report(
+        Peer peer,
+        Role role,
+        long term,
+        long applied,
+        long peersIndex,
+        boolean inherits,
+        String configured,
+        String problem,
+        List<Peer> peers,
+        long batched,
+        int protocol,
+        long generation,
+        boolean stopped,
+        List<Peer> listeners) {
+    public static final long NO_GENERATION = -1;
+
+    private static final int MAX_TEXT = 2_000;
+
+    public static Report unreachable(Peer peer, String why) {
+        return new Report(
+                peer,
+                Role.UNREACHABLE,
+                -1,
+                -1,
+                -1,
+                false,
+                "",
+                why,
+                List.of(),
+                -1,
+                Protocol.INITIAL,
+                NO_GENERATION,
+                false,
+                List.of());
+    }
+
+    public static Report read(DataInputStream from) throws IOException {
+        List<Peer> peers = readPeers(from);
+        long unannounced = peers.isEmpty() ? NO_GENERATION : 0;
+        return new Report(
+                Peer.read(from),
+                Role.valueOf(from.readUTF()),
+                from.readLong(),
+                from.readLong(),
+                from.readLong(),
+                from.readBoolean(),
+                from.readUTF(),
+                from.readUTF(),
+                peers,
+                from.available() > 0 ? from.readLong() : -1,
+                from.available() > 0 ? from.readInt() : Protocol.INITIAL,
+                from.available() > 0 ? from.readLong() : unannounced,
+                from.available() > 0 && from.readBoolean(),
+                from.available() > 0 ? readPeers(from) : List.of());
+    }
+
+    private static List<Peer> readPeers(DataInputStream from) throws IOException {
+        List<Peer> peers = new ArrayList<>();
+        for (int left = from.readInt(); left > 0; left--) {
+            peers.add(Peer.read(from));
+        }
+        return peers;
+    }
+
+    public void write(DataOutput to) throws IOException {
+        writePeers(peers, to);
+        peer.write(to);
+        to.writeUTF(role.name());
+        to.writeLong(term);
+        to.writeLong(applied);
+        to.writeLong(peersIndex);
+        to.writeBoolean(inherits);
+        to.writeUTF(configured);
+        to.writeUTF(problem.substring(0, Math.min(problem.length(), MAX_TEXT)));
+        to.writeLong(batched);
+        to.writeInt(protocol);
+        to.writeLong(generation);
+        to.writeBoolean(stopped);
+        writePeers(listeners, to);
+    }
+
+    private static void writePeers(List<Peer> peers, DataOutput to) throws IOException {
+        to.writeInt(peers.size());
+        for (Peer each : peers) {
+            each.write(to);
+        }
+    }
+
+    /** As {@code ReplicatedState.place}. */
+    public long place() {
+        return applied + Math.max(0, batched);
+    }
+
+    public boolean knowsBatches() {
+        return batched >= 0;
+    }
+
+    public boolean answers() {
+        return role != Role.UNREACHABLE;
+    }
+
+    public boolean isInService() {
+        return answers() && role != Role.WAITING;
+    }
+
+    public boolean votes() {
+        return isInService() && role != Role.LISTENER;
+    }
+
+    /** Whether it takes another one for a member. */
+    public boolean knows(Peer other) {
+        return (other.isListener() ? listeners : peers)
+                .stream().anyMatch(each -> each.id().equals(other.id()));
+    }
+}

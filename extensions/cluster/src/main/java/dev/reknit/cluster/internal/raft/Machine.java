@@ -1,0 +1,300 @@
+package dev.reknit.cluster.internal.raft;
+
+import dev.reknit.cluster.ClusterCode;
+import dev.reknit.cluster.internal.monitor.Monitor;
+import dev.reknit.cluster.internal.protocol.Answer;
+import dev.reknit.cluster.internal.protocol.Command;
+import dev.reknit.cluster.internal.protocol.Peer;
+import dev.reknit.cluster.internal.protocol.Roster;
+import dev.reknit.cluster.internal.rpc.RequestException;
+import dev.reknit.cluster.internal.state.ReplicatedState;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.proto.RaftProtos;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.MD5FileUtil;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+
+/** Connects a {@link ReplicatedState} with Ratis: gives it the entries of the log, and writes and reads its snapshots. */
+public final class Machine extends BaseStateMachine {
+    /** Calls are in memory until the next snapshot. They may take so much, or as much as the last one. */
+    private static final long UNSAVED_BYTES = 32 << 20;
+
+    private static final long TRUNCATION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final ReplicatedState state;
+    private final RaftMetadata metadata;
+    private final Monitor monitor;
+    private final int snapshotEvery;
+    private final Truncations truncations = new Truncations();
+    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+
+    /** Tells of each entry that was applied. */
+    private final Object progress = new Object();
+
+    /** How many bytes of entries may come until a snapshot is due. */
+    private final AtomicLong room = new AtomicLong(UNSAVED_BYTES);
+
+    private volatile TermIndex applied = TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX);
+
+    /** The place of the last snapshot. Ratis counts entries, which may have many calls. */
+    private volatile long savedPlace = RaftLog.INVALID_LOG_INDEX;
+
+    private volatile Roster roster = new Roster(RaftLog.INVALID_LOG_INDEX, "");
+
+    private volatile @Nullable LogEntryProto membersEntry;
+    private volatile @Nullable String logFailure;
+
+    Machine(ReplicatedState state, RaftMetadata metadata, Monitor monitor, int snapshotEvery) {
+        this.state = state;
+        this.metadata = metadata;
+        this.monitor = monitor;
+        this.snapshotEvery = snapshotEvery;
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId group, RaftStorage place) throws IOException {
+        getLifeCycle().transition(LifeCycle.State.STARTING);
+        super.initialize(server, group, place);
+        storage.init(place);
+        load();
+        getLifeCycle().transition(LifeCycle.State.RUNNING);
+    }
+
+    /** A snapshot of the leader is about to take the place of what is there. Ratis insists on these states. */
+    @Override
+    public void pause() {
+        truncations.discarded();
+        getLifeCycle().transition(LifeCycle.State.PAUSING);
+        getLifeCycle().transition(LifeCycle.State.PAUSED);
+    }
+
+    @Override
+    public void reinitialize() throws IOException {
+        load();
+        monitor.installed(place());
+        if (getLifeCycleState() == LifeCycle.State.PAUSED) {
+            getLifeCycle().transition(LifeCycle.State.STARTING);
+            getLifeCycle().transition(LifeCycle.State.RUNNING);
+        }
+    }
+
+    private void load() throws IOException {
+        SingleFileSnapshotInfo newest = storage.loadLatestSnapshot();
+        if (newest == null) {
+            return;
+        }
+        File file = newest.getFile().getPath().toFile();
+        MD5Hash saved = newest.getFile().getFileDigest(); // None after a crash right behind the first snapshot.
+        if (saved != null && !saved.equals(MD5FileUtil.computeMd5ForFile(file))) {
+            throw new IOException(file + " does not have its checksum");
+        }
+        try (DataInputStream from = new DataInputStream(new BufferedInputStream(new FileInputStream(file)))) {
+            state.read(from);
+        }
+        savedPlace = state.place(newest.getIndex());
+        setLastAppliedTermIndex(newest.getTermIndex());
+        advance();
+    }
+
+    /** Writes a durable snapshot. Returns no index, up to which Ratis would purge: {@code Snapshots} does that. */
+    @Override
+    public long takeSnapshot() throws IOException {
+        TermIndex last = getLastAppliedTermIndex();
+        if (last.getIndex() < 0) {
+            return RaftLog.INVALID_LOG_INDEX;
+        }
+        Path file = storage.getSnapshotFile(last.getTerm(), last.getIndex()).toPath();
+        FileInfo info;
+        try {
+            LogEntryProto members = membersEntry;
+            if (members != null) {
+                metadata.restoreMembers(members);
+            }
+            if (!Files.exists(file)) { // Else the checksum beside it would be wrong for a moment.
+                MemberFolder.replace(file, state::write);
+            }
+            info = new FileInfo(file, RaftMetadata.writeChecksum(file.toFile()));
+            monitor.resolved(ClusterCode.CLUSTER_SNAPSHOT_FAILED);
+        } catch (IOException failure) {
+            monitor.troubled(ClusterCode.CLUSTER_SNAPSHOT_FAILED.with(file.getParent(), failure));
+            throw failure;
+        }
+        room.set(Math.max(UNSAVED_BYTES, Files.size(file)));
+        savedPlace = state.place(last.getIndex());
+        SingleFileSnapshotInfo unused = storage.updateLatestSnapshot(new SingleFileSnapshotInfo(info, last));
+        return RaftLog.INVALID_LOG_INDEX;
+    }
+
+    @Override
+    public StateMachineStorage getStateMachineStorage() {
+        return storage;
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        boolean leads = transaction.getServerRole() == RaftPeerRole.LEADER;
+        byte[] command = entry.getStateMachineLogEntry().getLogData().toByteArray();
+        Answer answer = state.apply(entry.getIndex(), Command.read(command), leads);
+        room.addAndGet(-command.length);
+        boolean unused = updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        advance();
+        return CompletableFuture.completedFuture(Message.valueOf(UnsafeByteOperations.unsafeWrap(answer.bytes())));
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftProtos.RaftConfigurationProto members) {
+        membersEntry = LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(members)
+                .build();
+        roster = Roster.of(
+                index,
+                ProtoUtils.toRaftPeers(members.getPeersList()),
+                ProtoUtils.toRaftPeers(members.getOldPeersList()));
+        if (members.getOldPeersCount() == 0) {
+            state.admit(members.getPeersList().stream()
+                    .map(each -> Peer.name(each.getId().toStringUtf8()))
+                    .toList());
+        }
+    }
+
+    @Override
+    public void notifyTermIndexUpdated(long term, long index) {
+        super.notifyTermIndexUpdated(term, index);
+        advance();
+    }
+
+    /** For {@link Node#hurry}. */
+    @Override
+    public CompletableFuture<Message> query(Message request) {
+        return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        if (leader.equals(member.getPeerId())) {
+            awaitTruncations();
+        }
+        monitor.elected(Peer.name(leader.toString()));
+    }
+
+    /**
+     * Keeps a new leader from starting, because it counts its own flush index towards the majority. Ratis 3.3.0 holds back
+     * a follower with pending writes from elections, but only until that gets a vote request.
+     */
+    private void awaitTruncations() {
+        while (truncations.needWriter()) {
+            if (logFailure != null
+                    || Thread.currentThread().isInterrupted()
+                    || getServer().join().getLifeCycleState().isClosingOrClosed()) {
+                throw new IllegalStateException("This member cannot lead, because its Raft log was not truncated");
+            }
+            LockSupport.parkNanos(TRUNCATION_POLL_NANOS);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> truncate(long index) {
+        return truncations.queued(index);
+    }
+
+    @Override
+    public CompletableFuture<Void> flush(long index) {
+        truncations.beforeFsync();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** As {@link Truncations#affect}. */
+    boolean awaitsTruncation(long index) {
+        return truncations.affect(index);
+    }
+
+    /** Ratis rejects all later entries, but keeps running. */
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+        if (logFailure == null) {
+            logFailure = RequestException.rootOf(cause).toString();
+        }
+    }
+
+    /** Returns why the log could not be written, or null. */
+    @Nullable
+    String logFailure() {
+        return logFailure;
+    }
+
+    private void advance() {
+        synchronized (progress) {
+            applied = getLastAppliedTermIndex();
+            progress.notifyAll();
+        }
+    }
+
+    /** The members by the last entry that was applied and names them. */
+    Roster roster() {
+        return roster;
+    }
+
+    /** The last entry that the state has. */
+    public TermIndex applied() {
+        return applied;
+    }
+
+    /** As {@link ReplicatedState#place}. */
+    public long place() {
+        return state.place(applied.getIndex());
+    }
+
+    /** Waits a while for the entry after one. An interrupt ends that, and is kept. */
+    public void awaitAfter(TermIndex entry, long nanos) {
+        synchronized (progress) {
+            try {
+                if (applied.equals(entry)) {
+                    TimeUnit.NANOSECONDS.timedWait(progress, nanos);
+                }
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** The state is not what its last snapshot and the log amount to. */
+    public void saveSoon() {
+        room.set(0);
+    }
+
+    public boolean isSaveDue() {
+        return room.get() <= 0 || place() - savedPlace >= snapshotEvery;
+    }
+}

@@ -1,0 +1,553 @@
+package dev.reknit.cluster.internal.raft;
+
+import dev.reknit.cluster.internal.config.ClusterSettings;
+import dev.reknit.cluster.internal.monitor.Monitor;
+import dev.reknit.cluster.internal.protocol.Command;
+import dev.reknit.cluster.internal.protocol.LogEnd;
+import dev.reknit.cluster.internal.protocol.Peer;
+import dev.reknit.cluster.internal.protocol.Report;
+import dev.reknit.cluster.internal.protocol.Roster;
+import dev.reknit.cluster.internal.rpc.Futures;
+import dev.reknit.cluster.internal.rpc.PeerService;
+import dev.reknit.cluster.internal.rpc.RequestException;
+import dev.reknit.cluster.internal.state.ReplicatedState;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This member's Ratis server. It can be restarted, also as a new member, while the application keeps its objects.
+ * Thread-safe.
+ */
+public final class Node implements AutoCloseable {
+    private final ClientId client = ClientId.randomId();
+    private final AtomicLong numbers = new AtomicLong();
+    private final ClusterSettings settings;
+    private final RaftGroupId group;
+    private final MemberFolder folder;
+    private final RaftMetadata metadata;
+    private final ReplicatedState state;
+    private final PeerService service;
+    private final Monitor monitor;
+
+    /** A snapshot that fails waits for its timeout, and must not delay stopping the server. */
+    private final Object saving = new Object();
+
+    private volatile Peer self;
+    private volatile Machine machine;
+    private volatile @Nullable RaftServer server;
+
+    /** What is wrong with its files; null if nothing is. */
+    private volatile @Nullable String damage;
+
+    /** Why the server is stopped until its disk accepts writes; otherwise null. */
+    private volatile @Nullable String storageFailure;
+
+    private volatile long generation = Report.NO_GENERATION;
+    private volatile boolean fenced;
+    private boolean closed;
+
+    public Node(
+            ClusterSettings settings,
+            MemberFolder folder,
+            ReplicatedState state,
+            PeerService service,
+            Monitor monitor) {
+        this.settings = settings;
+        this.group = RaftGroupId.valueOf(settings.group());
+        this.folder = folder;
+        this.metadata = new RaftMetadata(settings.logFolder());
+        this.state = state;
+        this.service = service;
+        this.monitor = monitor;
+        this.self = new Peer(settings.self(), settings.address());
+        this.machine = new Machine(state, metadata, monitor, settings.snapshotEvery());
+    }
+
+    // ---- its life
+
+    /** Starts or restarts the server. It stays stopped if it is fenced, or has damaged files or a storage failure. */
+    public synchronized void start() throws IOException {
+        tryStart();
+        if (damage != null) {
+            tryStart(); // A full disk looks like damage if space was freed before the probe.
+        }
+    }
+
+    private void tryStart() throws IOException {
+        stop();
+        if (closed) {
+            return;
+        }
+        checkPort();
+        self = new Peer(folder.id(), self.address());
+        generation = folder.generation();
+        fenced = folder.isFenced();
+        if (fenced) {
+            return;
+        }
+        machine = new Machine(state, metadata, monitor, settings.snapshotEvery());
+        state.clear();
+        Path headless = LogFiles.of(settings).headless();
+        if (headless != null) {
+            damage = headless + " has entries, but no header";
+            storageFailure = null;
+            return;
+        }
+        damage = null;
+        RaftServer built = build(self, machine);
+        try {
+            metadata.restoreTerm(self.id());
+            built.start();
+            server = built;
+            storageFailure = null;
+        } catch (IOException | RuntimeException failure) {
+            built.close();
+            Throwable root = RequestException.rootOf(failure);
+            if (!folder.hasLog()
+                    || root instanceof UnsupportedOperationException
+                    || root instanceof AccessDeniedException
+                    || root instanceof VirtualMachineError) {
+                throw new IOException(root.toString(), failure);
+            }
+            storageFailure = folder.probe();
+            damage = storageFailure == null ? String.valueOf(root.getMessage()) : null;
+        }
+    }
+
+    /** Stops the server because it cannot write, so that it neither leads nor counts towards a majority. */
+    public synchronized void suspend(String failure) throws IOException {
+        storageFailure = failure;
+        stop();
+    }
+
+    /** Stops the server permanently, because its cluster has been replaced. */
+    public synchronized void fence() throws IOException {
+        fenced = true;
+        stop();
+        folder.fence();
+    }
+
+    /** Ratis would end the whole program. */
+    private void checkPort() throws IOException {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.setReuseAddress(true);
+            probe.bind(settings.bind());
+        } catch (IOException taken) {
+            throw new IOException(
+                    "it cannot listen at " + settings.bind().getHostString() + ":"
+                            + settings.bind().getPort() + " (" + taken.getMessage()
+                            + "). Check that the port is free and the address is local, or set reknit.store."
+                            + settings.name() + ".bind",
+                    taken);
+        }
+    }
+
+    private RaftServer build(Peer as, Machine with) throws IOException {
+        AppendReplies replies =
+                new AppendReplies(new Backtracking(this::division), new DurableAcknowledgements(this::isDurable));
+        Parameters parameters = new Parameters();
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters, (builder, types) -> service.serve(as, builder).intercept(replies));
+        if (settings.tls() != null) {
+            GrpcConfigKeys.TLS.setConf(parameters, settings.tls().config());
+        }
+        return RaftServer.newBuilder()
+                .setServerId(RaftPeerId.valueOf(as.id()))
+                .setStateMachineRegistry(any -> with)
+                .setProperties(RatisSettings.of(settings.folder(), settings.bind(), settings.leaderTimeout()))
+                .setParameters(parameters)
+                .setOption(RaftStorage.StartupOption.RECOVER)
+                .build();
+    }
+
+    /** Starts it as a new member; returns where its files are now. */
+    public synchronized Path startAsNewMember() throws IOException {
+        if (closed) {
+            throw new IOException("it was closed");
+        }
+        stop();
+        Path aside = folder.setAside();
+        start();
+        return aside;
+    }
+
+    /** Takes part in the group: as its only member, or without a vote until it learns of the members. */
+    public synchronized void enter(boolean alone, long clusterGeneration) throws IOException {
+        if (alone && division() != null) {
+            Path unused = startAsNewMember(); // It has begun a group before, and has crashed before its first entry.
+        }
+        if (division() == null) {
+            folder.join(clusterGeneration);
+            generation = clusterGeneration;
+            // Ratis takes a server's role from its initial group. As a follower, a listener would call an election.
+            RaftGroup members =
+                    alone || self.isListener() ? RaftGroup.valueOf(group, self.forRatis()) : RaftGroup.valueOf(group);
+            var unused = check(
+                    server().groupManagement(GroupManagementRequest.newAdd(client, id(), number(), members, false)));
+        }
+    }
+
+    private void stop() throws IOException {
+        RaftServer.Division last = division();
+        RaftServer running = server;
+        server = null;
+        if (running != null) {
+            running.close();
+        }
+        if (last != null) {
+            metadata.saveTerm(last.getInfo().getCurrentTerm());
+        }
+        if (!closed) {
+            folder.clean();
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        try (folder) {
+            stop();
+        } finally {
+            closed = true;
+        }
+    }
+
+    // ---- how it stands
+
+    public Peer self() {
+        return self;
+    }
+
+    public Machine machine() {
+        return machine;
+    }
+
+    @Nullable
+    public String damage() {
+        return damage;
+    }
+
+    /** Returns why the log or the term cannot be written, or null. */
+    @Nullable
+    public String storageFailure() {
+        if (server == null) {
+            return storageFailure;
+        }
+        String ofLog = machine.logFailure();
+        return ofLog == null && metadata.hasLostTerm() ? "writing the Raft term has failed" : ofLog;
+    }
+
+    /** See {@link MemberFolder#probe}. */
+    @Nullable
+    public String probeDisk() {
+        return folder.probe();
+    }
+
+    public long generation() {
+        return generation;
+    }
+
+    public boolean isFenced() {
+        return fenced;
+    }
+
+    /** Whether the server has stopped, for instance after a failure or its removal from the cluster. */
+    public boolean hasEnded() {
+        RaftServer.Division any = division();
+        return server == null
+                || (any != null && any.getInfo().getLifeCycleState().isClosingOrClosed());
+    }
+
+    /** Ratis 3.3.0 forgets a change of members that arrives together with the cutting of its log, until it is started again. */
+    public boolean hasMissedMembers() {
+        Roster applied = machine.roster();
+        RaftServer.Division member = member();
+        return member != null && applied.replaces(Roster.of(member.getRaftConf()));
+    }
+
+    /** Its part in the group; null if it has none. */
+    public RaftServer.@Nullable Division division() {
+        RaftServer running = server;
+        try {
+            return running == null ? null : running.getDivision(group);
+        } catch (IOException none) {
+            return null;
+        }
+    }
+
+    /** The same; null unless the others have admitted it, and it runs. */
+    public RaftServer.@Nullable Division member() {
+        RaftServer.Division member = division();
+        return member != null
+                        && member.getInfo().getLifeCycleState().isRunning()
+                        && (!self.isListener() || isAdmittedListener(member.getRaftConf()))
+                ? member
+                : null;
+    }
+
+    private boolean isAdmittedListener(RaftConfiguration members) {
+        return members.getLogEntryIndex() >= 0
+                && members.getPeer(RaftPeerId.valueOf(self.id()), RaftPeerRole.LISTENER) != null;
+    }
+
+    /** Returns the non-voting members, as far as this one knows. */
+    public List<Peer> listeners() {
+        RaftServer.Division any = division();
+        return any == null
+                ? List.of()
+                : any.getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER).stream()
+                        .map(Peer::of)
+                        .toList();
+    }
+
+    /** Returns the time since the last reply of each member that this one replicates to. Empty unless it leads. */
+    public Map<Peer, Duration> silences() {
+        Map<Peer, Duration> all = new HashMap<>();
+        RaftServer.Division member = member();
+        if (member != null) {
+            member.getInfo()
+                    .getRoleInfoProto()
+                    .getLeaderInfo()
+                    .getFollowerInfoList()
+                    .forEach(each -> all.put(
+                            Peer.of(ProtoUtils.toRaftPeer(each.getId())),
+                            Duration.ofMillis(each.getLastRpcElapsedTimeMs())));
+        }
+        return all;
+    }
+
+    /** Returns the index of the last entry that this member knows to be committed. */
+    public long committed() {
+        RaftServer.Division member = member();
+        return member == null ? -1 : member.getRaftLog().getLastCommittedIndex();
+    }
+
+    /** The order matters: until a truncation is done, the flush index counts the entries that a later term has replaced. */
+    private boolean isDurable(long index, long term) {
+        RaftServer.Division any = division();
+        return any != null
+                && machine.logFailure() == null
+                && !machine.awaitsTruncation(index)
+                && index <= any.getRaftLog().getFlushIndex()
+                && any.getInfo().getCurrentTerm() <= term;
+    }
+
+    /** Returns whether it has applied all entries that are on its disk, and more wait to be written. */
+    public boolean waitsForDisk() {
+        RaftServer.Division member = member();
+        if (member == null) {
+            return false;
+        }
+        RaftLog log = member.getRaftLog();
+        long last = log.getNextIndex() - 1;
+        long flushed = log.getFlushIndex();
+        return flushed < last && flushed <= machine.applied().getIndex();
+    }
+
+    /** Returns the end of the log, for a quorum read. */
+    public LogEnd logEnd() {
+        RaftServer.Division member = member();
+        TermIndex logged = member == null ? null : member.getRaftLog().getLastEntryTermIndex();
+        // While a snapshot takes the place of the log, neither has its entries.
+        if (member == null || !machine().getLifeCycleState().isRunning()) {
+            throw RequestException.notNow("it has no log now");
+        }
+        TermIndex applied = machine().applied();
+        return new LogEnd(
+                logged == null || logged.compareTo(applied) < 0 ? applied : logged, Roster.of(member.getRaftConf()));
+    }
+
+    /** Returns the voting members, as far as this one knows. */
+    public List<Peer> peers() {
+        RaftServer.Division any = division();
+        return any == null
+                ? List.of()
+                : any.getRaftConf().getCurrentPeers().stream().map(Peer::of).toList();
+    }
+
+    /** Who leads; null if it does not know. */
+    @Nullable
+    public Peer leader() {
+        RaftServer.Division member = member();
+        RaftPeer leader = member == null
+                ? null
+                : member.getRaftConf().getPeer(member.getInfo().getLeaderId());
+        return leader == null ? null : Peer.of(leader);
+    }
+
+    public boolean leads() {
+        RaftServer.Division member = member();
+        return member != null && member.getInfo().isLeaderReady();
+    }
+
+    /** Throws {@link RequestException} unless it leads. */
+    public void checkLeads() {
+        if (!leads()) {
+            throw RequestException.notNow("member " + self.name() + " is not the leader");
+        }
+    }
+
+    // ---- what it is asked
+
+    /** Appends an entry; completes with its {@code Answer}. If it fails after this has returned, the entry may be in the log. */
+    public CompletableFuture<byte[]> append(byte[] command) {
+        checkLeads();
+        return submit(RaftClientRequest.writeRequestType(), Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
+                .thenApply(reply -> check(reply).getMessage().getContent().toByteArray());
+    }
+
+    /** Has the leader tell this member how far the log is certain, which it would learn with the next entry or heartbeat. */
+    public void hurry() {
+        if (!leads()) {
+            var unused = submit(RaftClientRequest.readRequestType(), Message.EMPTY);
+        }
+    }
+
+    private CompletableFuture<RaftClientReply> submit(RaftClientRequest.Type type, Message message) {
+        try {
+            return server().submitClientRequestAsync(RaftClientRequest.newBuilder()
+                    .setClientId(client)
+                    .setServerId(id())
+                    .setGroupId(group)
+                    .setCallId(number())
+                    .setMessage(message)
+                    .setType(type)
+                    .build());
+        } catch (IOException | RuntimeException failure) {
+            return CompletableFuture.failedFuture(failure);
+        }
+    }
+
+    /** Replaces the voting members, unless they have changed meanwhile. Returns when new ones have caught up. */
+    public void changeMembers(List<Peer> before, List<Peer> after) throws IOException {
+        List<Peer> listeners = listeners();
+        reconfigure(before, after, listeners, listeners);
+    }
+
+    /** Like {@link #changeMembers}, for the non-voting members. */
+    public void changeListeners(List<Peer> before, List<Peer> after) throws IOException {
+        List<Peer> voters = peers();
+        reconfigure(voters, voters, before, after);
+    }
+
+    private void reconfigure(List<Peer> before, List<Peer> after, List<Peer> listenersBefore, List<Peer> listenersAfter)
+            throws IOException {
+        SetConfigurationRequest.Arguments change = SetConfigurationRequest.Arguments.newBuilder()
+                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                .setServersInCurrentConf(before.stream().map(Peer::forRatis).toList())
+                .setServersInNewConf(after.stream().map(Peer::forRatis).toList())
+                .setListenersInCurrentConf(
+                        listenersBefore.stream().map(Peer::forRatis).toList())
+                .setListenersInNewConf(
+                        listenersAfter.stream().map(Peer::forRatis).toList())
+                .build();
+        CompletableFuture<RaftClientReply> reply =
+                server().setConfigurationAsync(new SetConfigurationRequest(client, id(), group, number(), change));
+        // Ratis learns a newcomer's progress only from entries that it accepts. After a failed attempt it may have them
+        // all, and an idle cluster would wait for it forever.
+        while (Futures.join(reply.copy().completeOnTimeout(null, 1, TimeUnit.SECONDS)) == null) {
+            var unused = append(Command.nothing().encoded());
+        }
+        var unused = check(Futures.join(reply));
+    }
+
+    public void handOver(Peer to) throws IOException {
+        var unused = check(server().transferLeadership(new TransferLeadershipRequest(
+                client,
+                id(),
+                group,
+                number(),
+                RaftPeerId.valueOf(to.id()),
+                settings.answerTimeout().toMillis())));
+    }
+
+    /** Writes a snapshot, unless the last one has all entries. */
+    public void save() throws IOException {
+        synchronized (saving) {
+            var unused = check(server().snapshotManagement(SnapshotManagementRequest.newCreate(
+                    client, id(), group, number(), settings.patience().toMillis())));
+        }
+    }
+
+    /**
+     * Replaces Ratis's connections to a member at once. Ratis would give each old one three seconds to finish its streams,
+     * and keep using them meanwhile. An interrupt skips that wait.
+     */
+    public void reconnect(Peer back) {
+        RaftServer running = server;
+        if (running == null) {
+            return;
+        }
+        Thread closing = new Thread(
+                () -> running.getServerRpc()
+                        .handleException(RaftPeerId.valueOf(back.id()), new IOException("reconnecting"), true),
+                "reknit-cluster-reconnect");
+        closing.setDaemon(true);
+        closing.start();
+        try {
+            while (closing.isAlive()) {
+                if (closing.getState()
+                        == Thread.State.TIMED_WAITING) { // Earlier, it could close a channel of the logger.
+                    closing.interrupt();
+                }
+                closing.join(10);
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static RaftClientReply check(RaftClientReply reply) {
+        if (!reply.isSuccess()) {
+            throw RequestException.of(new IOException("the Raft server rejected the request", reply.getException()));
+        }
+        return reply;
+    }
+
+    private RaftServer server() {
+        RaftServer running = server;
+        if (running == null) {
+            throw RequestException.notNow("member " + self.name() + " is not running");
+        }
+        return running;
+    }
+
+    private RaftPeerId id() {
+        return server().getId();
+    }
+
+    private long number() {
+        return numbers.incrementAndGet();
+    }
+}

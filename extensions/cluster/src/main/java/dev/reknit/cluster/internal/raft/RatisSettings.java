@@ -1,0 +1,92 @@
+package dev.reknit.cluster.internal.raft;
+
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.rpc.SupportedRpcType;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
+
+/** How Ratis has to be set, so that it keeps what Reknit promises. Its defaults do not. */
+public final class RatisSettings {
+    /** The longest entry of the log, with what Ratis adds to it. */
+    public static final int MAX_BYTES = 4 << 20;
+
+    /** The log is purged and erased by whole segments. */
+    public static final int SEGMENT_BYTES = 1 << 20;
+
+    /** A member that has just started has nobody to wait for. */
+    private static final long FIRST_MILLIS = 1_000;
+
+    private static final long NEWCOMER_MILLIS = 10_000;
+
+    private RatisSettings() {}
+
+    private static TimeDuration millis(long millis) {
+        return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
+    }
+
+    public static RaftProperties of(Path folder, InetSocketAddress bind, Duration leaderTimeout) {
+        RaftProperties to = new RaftProperties();
+        RaftConfigKeys.Rpc.setType(to, SupportedRpcType.GRPC);
+        RaftServerConfigKeys.setStorageDir(to, List.of(folder.toFile()));
+        GrpcConfigKeys.Server.setHost(to, bind.getHostString());
+        GrpcConfigKeys.Server.setPort(to, bind.getPort());
+        // The first member is alone until it has admitted the others. Calls wait for that.
+        RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(to, true);
+        log(to);
+        snapshots(to);
+        times(to, leaderTimeout.toMillis());
+        return to;
+    }
+
+    private static void log(RaftProperties to) {
+        // Halves the syncs. The next leader tells the others what is certain.
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(to, false);
+        RaftServerConfigKeys.Log.setCorruptionPolicy(to, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
+        // Else a follower that gets entries again while it writes them acknowledges those behind them, too, and drops
+        // them.
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(to, false);
+        RaftServerConfigKeys.Log.setUnsafeFlushEnabled(to, false);
+        RaftServerConfigKeys.Log.setAsyncFlushEnabled(to, false);
+        RaftServerConfigKeys.Log.setSegmentSizeMax(to, SizeInBytes.valueOf(SEGMENT_BYTES));
+        RaftServerConfigKeys.Log.setPreallocatedSize(to, SizeInBytes.valueOf("1MB"));
+    }
+
+    private static void snapshots(RaftProperties to) {
+        // Snapshots decides when one is due. Ratis writes one when it stops.
+        RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(to, true);
+        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(to, Long.MAX_VALUE);
+        RaftServerConfigKeys.Snapshot.setRetentionFileNum(to, 2);
+        // Else one that is asked for is not written within a thousand entries of the last.
+        RaftServerConfigKeys.Snapshot.setCreationGap(to, 1);
+        RaftServerConfigKeys.Log.setPurgeGap(to, 1);
+    }
+
+    private static void times(RaftProperties to, long leaderMillis) {
+        RaftServerConfigKeys.Rpc.setTimeoutMin(to, millis(leaderMillis / 2));
+        RaftServerConfigKeys.Rpc.setTimeoutMax(to, millis(leaderMillis));
+        // A newcomer may be slow to answer while its JVM starts. The default is three election timeouts.
+        RaftServerConfigKeys.setStagingTimeout(to, millis(3 * leaderMillis + NEWCOMER_MILLIS));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(to, millis(Math.min(leaderMillis, FIRST_MILLIS) / 2));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(to, millis(Math.min(leaderMillis, FIRST_MILLIS)));
+        // A leader that has lost its majority may be the only one that can be elected when that is back.
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(to, millis(leaderMillis));
+        // A member that is back would wait up to five seconds for its entries.
+        RaftServerConfigKeys.Log.Appender.setRetryPolicy(to, "10ms,5, 250ms," + (Integer.MAX_VALUE - 5));
+        // Sessions tell a call that is sent twice; this cache only takes memory.
+        RaftServerConfigKeys.RetryCache.setExpiryTime(to, TimeDuration.valueOf(2, TimeUnit.SECONDS));
+        // A member that was suspended for a minute would end for good.
+        RaftServerConfigKeys.setCloseThreshold(to, TimeDuration.valueOf(1, TimeUnit.DAYS));
+        // See QuorumReads. This only makes the leader tell how far the log is certain, so a lease would do; but that
+        // trusts clocks.
+        RaftServerConfigKeys.Read.setOption(to, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
+        RaftServerConfigKeys.Read.setLeaderLeaseEnabled(to, false);
+    }
+}

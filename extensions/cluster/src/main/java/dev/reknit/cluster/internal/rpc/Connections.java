@@ -1,0 +1,108 @@
+package dev.reknit.cluster.internal.rpc;
+
+import dev.reknit.cluster.internal.config.ClusterSettings;
+import dev.reknit.cluster.internal.protocol.Peer;
+import dev.reknit.cluster.internal.protocol.Wire;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks members, this one included, and tries nothing again: that is for those who know what a request means. The client of Ratis does not do: it says "not the leader" also of calls
+ * that are in the log, and will be made. Safe for use by several threads.
+ */
+public final class Connections implements AutoCloseable {
+    private final Supplier<Peer> identity;
+    private final PeerService service;
+    private final @Nullable SslContext tls;
+    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private volatile boolean closed;
+
+    public Connections(ClusterSettings settings, Supplier<Peer> identity, PeerService service) {
+        this.identity = identity;
+        this.service = service;
+        this.tls = settings.tls() == null
+                ? null
+                : GrpcUtil.buildSslContextForClient(settings.tls().config());
+    }
+
+    /** Completes with the answer, or with what {@link RequestException#of} explains. This member itself has no time limit. */
+    public CompletableFuture<byte[]> ask(Peer whom, Request request, Wire.Writer content, Duration limit) {
+        Peer self = identity.get();
+        byte[] envelope = service.envelope(self, whom, content);
+        if (closed) {
+            return CompletableFuture.failedFuture(RequestException.refused("this member was closed"));
+        } else if (whom.id().equals(self.id())) {
+            return service.answer(self, request, envelope);
+        }
+        ManagedChannel channel = channels.computeIfAbsent(whom.address(), this::connect);
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(limit.toNanos(), TimeUnit.NANOSECONDS);
+        ClientCalls.asyncUnaryCall(channel.newCall(request.method(), options), envelope, new StreamObserver<>() {
+            @Override
+            public void onNext(byte[] bytes) {
+                answer.complete(bytes);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                if (request == Request.REPORT) {
+                    reconnect(channel, Status.fromThrowable(failure).getCode());
+                }
+                answer.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {}
+        });
+        return answer;
+    }
+
+    /** By itself, gRPC waits up to two minutes between attempts, and for much longer on a connection whose other end is gone. Reports are asked for all the time. */
+    private static void reconnect(ManagedChannel channel, Status.Code why) {
+        if (why == Status.Code.UNAVAILABLE || why == Status.Code.DEADLINE_EXCEEDED) {
+            channel.enterIdle();
+        }
+    }
+
+    private ManagedChannel connect(String address) {
+        NettyChannelBuilder channel = NettyChannelBuilder.forTarget("dns:///" + address)
+                .proxyDetector(any -> null)
+                .disableRetry()
+                .directExecutor()
+                .maxInboundMessageSize(Integer.MAX_VALUE);
+        return (tls == null ? channel.usePlaintext() : channel.sslContext(tls)).build();
+    }
+
+    /** Closes the connections to all other addresses, such as those of departed listeners, once they are idle. */
+    public void retain(Set<String> addresses) {
+        channels.forEach((address, channel) -> {
+            if (!addresses.contains(address) && channels.remove(address, channel)) {
+                channel.shutdown();
+            }
+        });
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        channels.values().forEach(ManagedChannel::shutdownNow);
+    }
+}

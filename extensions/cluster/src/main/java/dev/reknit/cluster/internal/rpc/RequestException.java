@@ -1,0 +1,93 @@
+package dev.reknit.cluster.internal.rpc;
+
+import dev.reknit.FaultToleranceException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/** A member has not done what it was asked, or has not said so. */
+public final class RequestException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final Status.Code code;
+
+    private RequestException(Status.Code code, String why, @Nullable Throwable cause) {
+        super(why, cause, false, false);
+        this.code = code;
+    }
+
+    /** Nothing was done, and asking again does not help. */
+    public static RequestException refused(String why) {
+        return new RequestException(Status.Code.FAILED_PRECONDITION, why, null);
+    }
+
+    /** Nothing was done; later, or with another member, it may be. */
+    public static RequestException notNow(String why) {
+        return new RequestException(Status.Code.ABORTED, why, null);
+    }
+
+    /** What a failure amounts to. Unless it is certain that nothing was done, it may have been. */
+    public static RequestException of(Throwable failure) {
+        Throwable root = rootOf(failure);
+        for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (each instanceof RequestException known) {
+                return known;
+            }
+        }
+        if (root instanceof ConnectException || root instanceof UnknownHostException) {
+            return notNow(String.valueOf(root.getMessage()).replaceFirst("^finishConnect[^:]*: ", ""));
+        }
+        Status status = Status.fromThrowable(failure);
+        String why = status.getCause() == null ? String.valueOf(status.getDescription()) : root.toString();
+        return new RequestException(
+                status.getCode(),
+                status.getCode() == Status.Code.DEADLINE_EXCEEDED ? "the request timed out" : why,
+                failure);
+    }
+
+    public static Throwable rootOf(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return root;
+    }
+
+    public boolean isFinal() {
+        return code == Status.Code.FAILED_PRECONDITION;
+    }
+
+    public boolean mayBeDone() {
+        return !isFinal() && code != Status.Code.ABORTED;
+    }
+
+    /** Whether there was a connection, which has ended. */
+    public boolean isCutOff() {
+        return code == Status.Code.UNAVAILABLE;
+    }
+
+    /** Returns whether the member runs a release without this request. */
+    public boolean isUnknownRequest() {
+        return code == Status.Code.UNIMPLEMENTED;
+    }
+
+    public String why() {
+        return String.valueOf(getMessage());
+    }
+
+    Status status() {
+        return code.toStatus().withDescription(why());
+    }
+
+    /** Converts failures to an exception that a JMX client can read without Reknit's classes. */
+    public static void translate(Runnable task) {
+        try {
+            task.run();
+        } catch (RequestException no) {
+            throw new IllegalStateException((no.mayBeDone() ? "Outcome unknown: " : "Rejected: ") + no.why());
+        } catch (FaultToleranceException failure) {
+            throw new IllegalStateException(failure.getMessage());
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package dev.reknit.cluster.internal.state;
+
+import dev.reknit.cluster.internal.protocol.Command;
+import dev.reknit.runtime.store.ReplicatedStore.Outcome;
+import dev.reknit.runtime.store.ReplicatedStore.Replica;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls of one object that have arrived while it had an instance, and whose outcome is still to be passed on. Guarded
+ * by the monitor of the {@link ReplicatedState}.
+ */
+final class Callers {
+    private final NavigableMap<Long, Caller> byPlace = new TreeMap<>();
+
+    /** {@code threw} is null until the log says whether the call threw. */
+    private record Caller(
+            Command.Call call,
+            BiConsumer<Replica, @Nullable Outcome> done,
+            @Nullable Boolean threw) {}
+
+    void add(long place, Command.Call call, BiConsumer<Replica, @Nullable Outcome> done) {
+        byPlace.put(place, new Caller(call, done, null));
+    }
+
+    /** Passes on the instance's outcome, unless it contradicts the log. Returns whether the call was waiting. */
+    boolean executed(long place, Replica replica, Outcome outcome) {
+        Caller caller = byPlace.remove(place);
+        if (caller != null && (caller.threw == null || caller.threw == (outcome.failure() != null))) {
+            caller.done.accept(replica, outcome);
+        }
+        return caller != null;
+    }
+
+    /** Passes on the results of a decision. An exception is not in the log, so its caller gets the instance's. */
+    void decided(Command.Decide decision, ReplicatedState.Listener listener) {
+        for (Command.Decide.Result each : decision.results()) {
+            Caller caller = byPlace.remove(each.place());
+            if (caller != null && each.encoded().length > 0) {
+                listener.decided(caller.call, each.encoded(), decision.outcome().hasState() ? 0 : each.place());
+            } else if (caller != null) {
+                byPlace.put(each.place(), new Caller(caller.call, caller.done, each.threw()));
+            }
+        }
+    }
+
+    /** Notifies all that the instance will not execute their calls. */
+    void abandon(Replica replica) {
+        while (!byPlace.isEmpty()) {
+            byPlace.pollFirstEntry().getValue().done.accept(replica, null);
+        }
+    }
+
+    void dropUpTo(long place) {
+        if (!byPlace.isEmpty()) {
+            byPlace.headMap(place, true).clear();
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package dev.reknit.cluster.internal.state;
+
+import dev.reknit.cluster.internal.protocol.Command;
+import dev.reknit.cluster.internal.protocol.Wire;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who has which lease, as the log says. No clocks are compared: a member takes a lease for run out when it has itself seen no renewal for its length. It has seen the last one after
+ * the holder asked for it, from when the holder counts. Changed by the thread that applies entries, read by any.
+ */
+public final class LeaseTable {
+    private volatile Map<String, Held> held = new ConcurrentHashMap<>();
+
+    /** A token is this and the index of its entry: so it exceeds those of stores that were used before, which begin with the time. */
+    private long base;
+
+    /**
+     * A lease.
+     *
+     * @param renewed the entry that has taken or last renewed it
+     * @param seenNanos when this member learned of that
+     */
+    public record Held(Command.Take taken, long token, long renewed, long seenNanos) {
+        public boolean hasRunOut(long nowNanos) {
+            return nowNanos - seenNanos >= taken.lengthNanos();
+        }
+    }
+
+    @Nullable
+    public Held find(String name) {
+        return held.get(name);
+    }
+
+    public Collection<Held> all() {
+        return held.values();
+    }
+
+    boolean isHeld(long token) {
+        return held.values().stream().anyMatch(each -> each.token == token);
+    }
+
+    void take(Command.Take take, long index) {
+        Held before = held.get(take.name());
+        if (before == null || before.renewed == take.over()) {
+            base = Math.max(base == 0 ? take.millis() : base, take.above() + 1 - index);
+            held.put(take.name(), new Held(take, base + index, index, System.nanoTime()));
+        }
+    }
+
+    void hold(Command.Hold hold, long index) {
+        Held before = held.get(hold.name());
+        if (before == null || before.token != hold.token()) {
+            return;
+        }
+        if (hold.goesOn()) {
+            held.put(hold.name(), new Held(before.taken, before.token, index, System.nanoTime()));
+        } else {
+            held.remove(hold.name());
+        }
+    }
+
+    void write(DataOutput to) throws IOException {
+        to.writeLong(base);
+        to.writeInt(held.size());
+        for (Held each : held.values()) {
+            Wire.write(each.taken.encoded(), to);
+            to.writeLong(each.token);
+            to.writeLong(each.renewed);
+        }
+    }
+
+    void read(DataInput from) throws IOException {
+        base = from.readLong();
+        Map<String, Held> read = new ConcurrentHashMap<>();
+        for (int left = from.readInt(); left > 0; left--) {
+            Command.Take taken = (Command.Take) Command.read(Wire.readBytes(from));
+            read.put(taken.name(), new Held(taken, from.readLong(), from.readLong(), System.nanoTime()));
+        }
+        held = read;
+    }
+}

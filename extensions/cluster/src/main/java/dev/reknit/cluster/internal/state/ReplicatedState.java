@@ -1,0 +1,756 @@
+package dev.reknit.cluster.internal.state;
+
+import dev.reknit.OutcomeUnknownException;
+import dev.reknit.cluster.internal.config.ClusterSettings;
+import dev.reknit.cluster.internal.protocol.Answer;
+import dev.reknit.cluster.internal.protocol.Command;
+import dev.reknit.cluster.internal.protocol.Command.Call;
+import dev.reknit.cluster.internal.protocol.Command.Found;
+import dev.reknit.cluster.internal.protocol.Messages;
+import dev.reknit.cluster.internal.protocol.Protocol;
+import dev.reknit.cluster.internal.protocol.Wire;
+import dev.reknit.runtime.store.ReplicatedStore.Outcome;
+import dev.reknit.runtime.store.ReplicatedStore.Replica;
+import dev.reknit.runtime.store.ReplicatedStore.Saved;
+import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
+import dev.reknit.runtime.store.SharedStore.Member;
+import java.io.ByteArrayInputStream;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine: all objects, the calls already applied, the leases and the time. It is the same on all members at
+ * the same log index. Thread-safe; one thread {@linkplain #apply applies} the entries. Methods that are not synchronized
+ * also answer while a call runs.
+ *
+ * <p>A call is identified by its <i>place</i>: the index that its entry would have without batching. Objects, messages
+ * and operators use only places, so one call of a batch can be skipped.
+ */
+public final class ReplicatedState {
+    private static final int VERSION = 6;
+
+    /** Written before {@link Protocol#OUTCOMES}. */
+    private static final int WITHOUT_OUTCOMES = 5;
+
+    /** Written before {@link Protocol#REMOVAL}. */
+    private static final int WITHOUT_REMOVAL = 4;
+
+    /** Written until the protocol is upgraded, so that older members can be sent a snapshot. */
+    private static final int WITHOUT_PROTOCOL = 3;
+
+    /** Is written until there is a batch, so that members which know none can be sent a snapshot. */
+    private static final int WITHOUT_BATCHES = 2;
+
+    private final Listener listener;
+    private final Set<Long> givenUp;
+    private final Sessions sessions = new Sessions();
+    private final LeaseTable leases = new LeaseTable();
+    private volatile Map<Member, ObjectState> objects = new ConcurrentHashMap<>();
+
+    /** Parts of states that are offered. */
+    private final Map<UUID, TreeMap<Integer, byte[]>> offered = new LinkedHashMap<>();
+
+    /** Objects that are still in the former store of a member, with its name. */
+    private final Map<Member, String> reserved = new ConcurrentHashMap<>();
+
+    /** The application's instances, including those of objects that do not exist. */
+    private final Map<Member, LiveReplica> live = new ConcurrentHashMap<>();
+
+    /** The objects that were called since the last snapshot, or have calls in it. */
+    private final Set<ObjectState> changed = new LinkedHashSet<>();
+
+    /** The sorted keys of the names that were paged through. */
+    private final Map<String, NavigableSet<String>> keys = new HashMap<>();
+
+    /** The fingerprints of the objects imported from former stores. They outlive removal, and reveal no key. */
+    private final Set<Long> imports = new HashSet<>();
+
+    /** Whether the cluster had objects before it recorded imports. */
+    private boolean unrecordedImports;
+
+    private volatile boolean hasRemovals;
+    private volatile long erasedAt;
+    private final AtomicInteger generation = new AtomicInteger();
+    private boolean snapshotHasCalls;
+    private volatile boolean standIns = true;
+    private volatile Runnable beforeSnapshot = () -> {};
+
+    /** The names of all who are members, or have been. */
+    private volatile Set<String> admitted = Set.of();
+
+    /** The time of the last call, which never goes back. */
+    private volatile long millis;
+
+    /** How many calls have followed another one within an entry. */
+    private volatile long batched;
+
+    private volatile int protocol = Protocol.INITIAL;
+
+    private @Nullable Sample sample;
+    private volatile boolean uncompared;
+
+    /** The objects at an entry. One whose lock is held is added when it is free. */
+    public record Sample(long index, int protocol, Queue<ObjectState.View> objects) {}
+
+    /** The outcome of a call that a removal has overtaken. */
+    public static final class ObjectRemoved extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    /** Is notified with the monitor held. */
+    public interface Listener {
+        /**
+         * A call was made, or never will be.
+         *
+         * @param replica that has made it; null if the outcome is a failure that no body threw
+         * @return whether a caller in this process gets this outcome
+         */
+        boolean made(Call call, Outcome outcome, @Nullable Replica replica);
+
+        /**
+         * The log has the result of a call.
+         *
+         * @param unsharedAt its place if the log has only a hash of its effect, otherwise 0
+         */
+        default void decided(Call call, byte[] result, long unsharedAt) {}
+
+        /** This member's instance computes another outcome than the recorded one, which replaces it. */
+        default void overruled(Member object) {}
+
+        /** An object has stopped on this member. */
+        default void stopped(ObjectState.Stuck stuck) {}
+
+        /** The state of an object cannot be saved, so that its calls are kept. */
+        default void unsaved(Member object, RuntimeException why) {}
+
+        /** A call was given up. */
+        default void skipped(Member object, long index) {}
+    }
+
+    /** {@code givenUp}: the places of calls that are passed over. */
+    public ReplicatedState(Listener listener, Set<Long> givenUp) {
+        this.listener = listener;
+        this.givenUp = givenUp;
+    }
+
+    // ---- the log
+
+    /**
+     * Applies an entry.
+     *
+     * @param answered whether somebody waits for the answer who may be in another process
+     */
+    public synchronized Answer apply(long index, Command command, boolean answered) {
+        byte[] result = null;
+        if (command instanceof Call call) {
+            result = make(place(index), call, answered);
+        } else if (command instanceof Command.Batch batch) {
+            result = make(index, batch, answered);
+        } else if (command instanceof Found found) {
+            found(found, place(index));
+        } else if (command instanceof Command.Reserve reserve) {
+            reserved.put(reserve.object(), reserve.member());
+        } else if (command instanceof Command.Skip skip) {
+            skip(skip.index());
+        } else if (command instanceof Command.Take take) {
+            leases.take(take, index);
+            advance(take.millis());
+        } else if (command instanceof Command.Hold hold) {
+            leases.hold(hold, index);
+        } else if (command instanceof Command.Upgrade upgrade) {
+            if (protocol < Protocol.REMOVAL) {
+                unrecordedImports = !objects.isEmpty() || !reserved.isEmpty();
+            }
+            protocol = Math.max(protocol, upgrade.protocol());
+        } else if (command instanceof Command.Remove remove) {
+            remove(remove, index);
+        } else if (command instanceof Command.Imported imported) {
+            imports.addAll(imported.fingerprints());
+        } else if (command instanceof Command.Decide decide) {
+            with(find(decide.object()), each -> each.decide(decide, place(index)));
+        } else if (command instanceof Command.Differ differ) {
+            differ.objects()
+                    .forEach(object ->
+                            with(find(object), each -> each.decisions().differ(millis)));
+        } else if (command instanceof Command.Compare) {
+            sample(place(index));
+        }
+        return new Answer(index, result == null ? Wire.NOTHING : result);
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // It has the monitor.
+    private byte[] make(long index, Command.Batch batch, boolean answered) {
+        List<byte[]> results = new ArrayList<>();
+        for (Call each : batch.calls()) {
+            batched += results.isEmpty() ? 0 : 1;
+            results.add(Objects.requireNonNullElse(make(place(index), each, answered), Wire.NOTHING));
+        }
+        return answered ? Answer.joined(results) : Wire.NOTHING;
+    }
+
+    private byte @Nullable [] make(long place, Call call, boolean answered) {
+        if (!sessions.add(call.process(), call.number())) {
+            return null;
+        }
+        ObjectState object = objects.get(call.object());
+        if (object == null) {
+            fail(call, new ObjectRemoved());
+            return null;
+        }
+        advance(call.millis());
+        uncompared = true;
+        if (givenUp.contains(place)) {
+            listener.skipped(call.object(), place);
+            return null;
+        }
+        for (long each : call.tokens()) {
+            if (!leases.isHeld(each)) {
+                fail(call, Messages.lockLost(call.object(), "another holder has come after token " + each));
+                return null;
+            }
+        }
+        changed.add(object);
+        byte[] @Nullable [] result = {null}; // Stays null if the call is queued; the caller's member computes its own.
+        object.apply(call, new TimedCall(place, millis, call.call()), (replica, outcome) -> {
+            ObjectState.Stuck stuck = object.stuck();
+            if (outcome == null) {
+                if (stuck != null) {
+                    fail(call, new OutcomeUnknownException("The call is in the log, but " + stuck, stuck.why()));
+                }
+            } else if (listener.made(call, outcome, replica)) {
+                object.answered(place, true);
+            } else if (answered && outcome.failure() == null) {
+                object.answered(place, false);
+                result[0] = replica.encode(outcome.result());
+            }
+        });
+        return result[0];
+    }
+
+    private void advance(long to) {
+        millis = Math.max(millis, to);
+    }
+
+    private void fail(Call call, RuntimeException why) {
+        boolean unused = listener.made(call, new Outcome(null, why), null);
+    }
+
+    private void found(Found found, long place) {
+        if (objects.containsKey(found.object())) {
+            offered.remove(found.founding());
+            return;
+        }
+        TreeMap<Integer, byte[]> parts = offered.computeIfAbsent(found.founding(), any -> new TreeMap<>());
+        parts.put(found.part(), found.bytes());
+        if (parts.size() < found.parts()) {
+            return;
+        }
+        offered.remove(found.founding());
+        ByteBuffer whole = ByteBuffer.allocate(
+                parts.values().stream().mapToInt(each -> each.length).sum());
+        parts.values().forEach(whole::put);
+        Saved saved = found.withCalls()
+                ? Wire.read(whole.array(), from -> Wire.readSaved(from, true))
+                : new Saved(whole.array(), hasRemovals ? place : 0, List.of()); // Later than any removed namesake.
+        boolean original = !hasRemovals || reserved.containsKey(found.object());
+        objects.put(found.object(), begin(new ObjectState(found.object(), saved, original, listener)));
+        reserved.remove(found.object());
+        updateKeys(found.object());
+    }
+
+    private ObjectState begin(ObjectState object) {
+        if (object.hasCalls()) {
+            changed.add(object);
+        }
+        LiveReplica instance = live.get(object.object());
+        if (instance != null) {
+            object.attach(instance);
+        }
+        return object;
+    }
+
+    private void remove(Command.Remove remove, long index) {
+        if (!sessions.add(remove.process(), remove.number())) {
+            return;
+        }
+        hasRemovals = true;
+        for (Member each : remove.objects()) {
+            reserved.remove(each);
+            ObjectState removed = objects.remove(each);
+            updateKeys(each);
+            if (removed != null) {
+                changed.remove(removed);
+                removed.endDivergence();
+            }
+            LiveReplica instance = live.get(each);
+            Replica replica = replica(each);
+            if (instance != null && replica != null) {
+                instance.submit(any -> instance.unpin());
+                if (instance.wasUsedBefore(index) && !outlivesRemoval(replica)) {
+                    close(replica);
+                }
+            }
+        }
+        if (remove.erase()) {
+            offered.clear();
+            erasedAt = index;
+        }
+    }
+
+    private void skip(long index) {
+        objects.forEach((object, state) -> {
+            if (state.skip(index)) {
+                listener.skipped(object, index);
+            }
+        });
+    }
+
+    private void sample(long index) {
+        Sample taken = new Sample(index, protocol, new ConcurrentLinkedQueue<>());
+        for (ObjectState each : objects.values()) {
+            if (each.decisions().isCompared(millis)) {
+                continue; // Each of its calls is compared, and final fields may differ.
+            }
+            if (!each.isPassive()) {
+                each.save(taken.objects::add);
+            } else if (protocol >= Protocol.REMOVAL && each.repaired() == null) {
+                taken.objects.add(each.view());
+            }
+        }
+        sample = taken;
+        uncompared = false;
+    }
+
+    /** The log says who the members are. */
+    public synchronized void admit(Collection<String> names) {
+        Set<String> all = new HashSet<>(admitted);
+        all.addAll(names);
+        admitted = all;
+    }
+
+    // ---- how it stands
+
+    /** The place that the state is at, given the last entry that it has as a whole: while a call runs, the one before it. */
+    public long place(long index) {
+        return index + batched;
+    }
+
+    /** By how much places are ahead of indexes; 0 until there is a batch. */
+    public long batched() {
+        return batched;
+    }
+
+    /** The {@link Protocol} version that all members have agreed on. */
+    public int protocol() {
+        return protocol;
+    }
+
+    /** The founder is a majority by itself until it has admitted the others. Nothing is acknowledged before that. */
+    public boolean isFormed(ClusterSettings settings) {
+        return hasCalls() || admitted.size() >= settings.members().size();
+    }
+
+    public Set<String> admitted() {
+        return admitted;
+    }
+
+    /** Whether an object was ever called, or a lock taken. */
+    public boolean hasCalls() {
+        return millis != 0;
+    }
+
+    /** Returns the time of the last call. */
+    public long millis() {
+        return millis;
+    }
+
+    /** Returns the index of the last erasure; 0 if there was none. */
+    public long erasedAt() {
+        return erasedAt;
+    }
+
+    public boolean hasRemovals() {
+        return hasRemovals;
+    }
+
+    public synchronized boolean isImported(long fingerprint) {
+        return imports.contains(fingerprint);
+    }
+
+    public synchronized boolean hasUnrecordedImports() {
+        return unrecordedImports;
+    }
+
+    /** Returns a number that changes when the whole state is replaced, possibly by an earlier one. */
+    public int generation() {
+        return generation.get();
+    }
+
+    /** Whether there were calls since the last sample. */
+    public boolean isUncompared() {
+        return uncompared;
+    }
+
+    /** The last one; null if it was taken before. */
+    public synchronized @Nullable Sample takeSample() {
+        Sample taken = sample;
+        sample = null;
+        return taken;
+    }
+
+    public LeaseTable leases() {
+        return leases;
+    }
+
+    /** Null if the log does not have the object. */
+    @Nullable
+    public ObjectState find(Member object) {
+        return objects.get(object);
+    }
+
+    /** Why objects do not go on here. */
+    public List<String> problems() {
+        List<String> all = new ArrayList<>();
+        objects.forEach((object, state) -> {
+            ObjectState.Stuck stuck = state.stuck();
+            if (stuck != null) {
+                all.add(stuck.toString());
+            } else if (state.repaired() != null) {
+                all.add(Messages.text(object) + " has diverged, and waits for the state of another member");
+            }
+        });
+        return all;
+    }
+
+    /** The member in whose former store an object is; null if there is none. */
+    @Nullable
+    public String reservedFor(Member object) {
+        return reserved.get(object);
+    }
+
+    public boolean exists(Member object) {
+        return reserved.containsKey(object) || objects.containsKey(object);
+    }
+
+    public synchronized List<Member> objects() {
+        return Stream.concat(objects.keySet().stream(), reserved.keySet().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns one page of the keys with a name. The first page builds the index. */
+    public synchronized List<String> keys(String name, @Nullable String after, int limit) {
+        NavigableSet<String> sorted = keys.computeIfAbsent(
+                name,
+                any -> objects().stream()
+                        .filter(each -> each.name().equals(name) && each.key() != null)
+                        .map(Member::key)
+                        .collect(Collectors.toCollection(TreeSet::new)));
+        return (after == null ? sorted : sorted.tailSet(after, false))
+                .stream().limit(limit).toList();
+    }
+
+    private void updateKeys(Member object) {
+        Set<String> sorted = keys.get(object.name());
+        if (sorted != null && object.key() != null) {
+            boolean unused = exists(object) ? sorted.add(object.key()) : sorted.remove(object.key());
+        }
+    }
+
+    /** Selects among the objects that were called since the last snapshot, or have calls in it. */
+    public synchronized List<ObjectState> changed(Predicate<ObjectState> which) {
+        return changed.stream().filter(which).toList();
+    }
+
+    /** All objects at one entry. */
+    public synchronized Map<Member, Saved> saved() {
+        Map<Member, Saved> all = new HashMap<>();
+        objects.forEach((object, state) -> all.put(object, state.saved()));
+        return all;
+    }
+
+    /** Returns an object for another member; null if this member's copy is in doubt. */
+    public synchronized @Nullable Saved transferable(Member object) {
+        ObjectState known = objects.get(object);
+        return known == null || known.repaired() != null || known.isUnconfirmed() ? null : known.saved();
+    }
+
+    public synchronized ObjectState.View view(ObjectState object) {
+        return object.view();
+    }
+
+    /** Runs a task between two entries, unless the object was removed or replaced. */
+    public synchronized void with(@Nullable ObjectState object, Consumer<ObjectState> task) {
+        if (object != null && objects.get(object.object()) == object) {
+            task.accept(object);
+        }
+    }
+
+    /** Tests an object between two entries; returns false if it was removed or replaced. */
+    public synchronized boolean test(ObjectState object, Predicate<ObjectState> condition) {
+        return objects.get(object.object()) == object && condition.test(object);
+    }
+
+    /** Queries an object between two entries; returns null if it was removed or replaced. */
+    public synchronized <T> @Nullable T get(ObjectState object, Function<ObjectState, @Nullable T> query) {
+        return objects.get(object.object()) == object ? query.apply(object) : null;
+    }
+
+    /** Runs a task between two entries, unless an object exists. */
+    public synchronized void ifAbsent(Member object, Runnable task) {
+        if (!objects.containsKey(object)) {
+            task.run();
+        }
+    }
+
+    // ---- the application's instances
+
+    @Nullable
+    public LiveReplica live(Member object) {
+        return live.get(object);
+    }
+
+    @Nullable
+    public Replica replica(Member object) {
+        LiveReplica instance = live.get(object);
+        return instance == null ? null : instance.get();
+    }
+
+    /**
+     * Registers an instance that the application has constructed.
+     *
+     * @throws IllegalStateException if there is one already
+     */
+    public synchronized void join(Replica replica) {
+        if (replica(replica.member()) != null) {
+            throw new IllegalStateException("There is an object " + replica + " in this program already. Only one may"
+                    + " be alive: obtain it with Checkpoints.get, or call Checkpoints.release with the other");
+        }
+        LiveReplica instance = new LiveReplica(replica, this);
+        live.put(replica.member(), instance);
+        with(find(replica.member()), each -> each.attach(instance));
+    }
+
+    /** Saves and unregisters an instance, whose lock the caller holds. */
+    public synchronized void leave(Replica replica) {
+        LiveReplica instance = live.get(replica.member());
+        if (instance != null && instance.get() == replica) {
+            instance.drain(replica);
+            with(find(replica.member()), ObjectState::detach);
+            live.remove(replica.member());
+        }
+    }
+
+    public void standIns(boolean allowed) {
+        standIns = allowed;
+    }
+
+    /** Returns whether an instance continues after a removal, with the initial state of a stand-in. */
+    public boolean outlivesRemoval(Replica replica) {
+        return standIns && replica.outlivesRemoval();
+    }
+
+    /** Ends the instance of a removed object, unless the object exists again. */
+    public synchronized void close(Replica replica) {
+        if (replica(replica.member()) == replica && find(replica.member()) == null) {
+            live.remove(replica.member());
+            replica.removed();
+        }
+    }
+
+    /** Forgets the instances that were garbage-collected. */
+    public void forgetCollected() {
+        live.forEach((object, instance) -> {
+            if (instance.get() == null) {
+                synchronized (this) {
+                    if (live.remove(object, instance)) {
+                        with(find(object), ObjectState::detach);
+                    }
+                }
+            }
+        });
+    }
+
+    /** Waits a limited time for the tasks that are queued behind readers. */
+    public void awaitBacklogs(long nanos) {
+        long deadline = System.nanoTime() + nanos;
+        live.values().forEach(each -> each.awaitBacklog(deadline - System.nanoTime()));
+    }
+
+    // ---- snapshots
+
+    /** Sets a task that runs before a snapshot is written, without the monitor. */
+    public void beforeSnapshot(Runnable task) {
+        beforeSnapshot = task;
+    }
+
+    /** Returns whether a class asks for a snapshot, or the last one has calls and a new one would have none. */
+    public synchronized boolean isSnapshotDue() {
+        return changed.stream().anyMatch(ObjectState::isDue)
+                || (snapshotHasCalls && changed.stream().noneMatch(each -> each.hasCalls() || each.isUnconfirmed()));
+    }
+
+    public void write(DataOutput to) throws IOException {
+        beforeSnapshot.run();
+        writeState(to);
+    }
+
+    /** Returns the oldest format that holds the state, which every member can read. */
+    private int version() {
+        if (protocol >= Protocol.OUTCOMES) {
+            return VERSION;
+        } else if (protocol > Protocol.INITIAL) {
+            return protocol >= Protocol.REMOVAL ? WITHOUT_OUTCOMES : WITHOUT_REMOVAL;
+        }
+        return batched > 0 ? WITHOUT_PROTOCOL : WITHOUT_BATCHES;
+    }
+
+    private synchronized void writeState(DataOutput to) throws IOException {
+        int version = version();
+        to.writeInt(version);
+        if (version > WITHOUT_PROTOCOL) {
+            to.writeInt(protocol);
+        }
+        if (version > WITHOUT_BATCHES) {
+            to.writeLong(batched);
+        }
+        to.writeLong(millis);
+        sessions.write(to);
+        to.writeInt(objects.size());
+        for (ObjectState each : objects.values()) {
+            each.write(to);
+            if (version > WITHOUT_REMOVAL) {
+                to.writeBoolean(each.isOriginal());
+            }
+            if (version > WITHOUT_OUTCOMES) {
+                each.decisions().write(to);
+            }
+        }
+        changed.removeIf(each -> !each.hasCalls() && !each.isUnconfirmed());
+        snapshotHasCalls = !changed.isEmpty();
+        to.writeInt(offered.size());
+        for (Map.Entry<UUID, TreeMap<Integer, byte[]>> each : offered.entrySet()) {
+            Wire.write(each.getKey(), to);
+            to.writeInt(each.getValue().size());
+            for (Map.Entry<Integer, byte[]> part : each.getValue().entrySet()) {
+                to.writeInt(part.getKey());
+                Wire.write(part.getValue(), to);
+            }
+        }
+        leases.write(to);
+        to.writeUTF(String.join(",", admitted));
+        to.writeInt(reserved.size());
+        for (Map.Entry<Member, String> each : reserved.entrySet()) {
+            Wire.write(each.getKey(), to);
+            to.writeUTF(each.getValue());
+        }
+        if (version > WITHOUT_REMOVAL) {
+            to.writeBoolean(hasRemovals);
+            to.writeLong(erasedAt);
+            to.writeBoolean(unrecordedImports);
+            Wire.writeLongs(imports, to);
+        }
+    }
+
+    /**
+     * Takes another state in place of this one. The objects of the program get it, too.
+     *
+     * @throws UnsupportedOperationException if a later version has written it
+     */
+    public synchronized void read(DataInput from) throws IOException {
+        int version = from.readInt();
+        if (version > VERSION) {
+            throw new UnsupportedOperationException("Its snapshot is of version " + version
+                    + ", and this version of Reknit reads up to " + VERSION + ". Update it");
+        }
+        generation.incrementAndGet();
+        protocol = version > WITHOUT_PROTOCOL ? Protocol.checkKnown(from.readInt()) : Protocol.INITIAL;
+        long ahead = version > WITHOUT_BATCHES ? from.readLong() : 0;
+        millis = from.readLong();
+        sessions.read(from);
+        readObjects(from, version);
+        offered.clear();
+        for (int left = from.readInt(); left > 0; left--) {
+            TreeMap<Integer, byte[]> parts = new TreeMap<>();
+            offered.put(Wire.readId(from), parts);
+            for (int more = from.readInt(); more > 0; more--) {
+                parts.put(from.readInt(), Wire.readBytes(from));
+            }
+        }
+        reserved.clear();
+        if (version > 1) {
+            leases.read(from);
+            String names = from.readUTF();
+            admitted = names.isEmpty() ? Set.of() : Set.of(names.split(",", -1));
+            for (int left = from.readInt(); left > 0; left--) {
+                reserved.put(Wire.readObject(from), from.readUTF());
+            }
+        }
+        boolean current = version > WITHOUT_REMOVAL;
+        hasRemovals = current && from.readBoolean();
+        erasedAt = current ? from.readLong() : 0;
+        unrecordedImports = current && from.readBoolean();
+        imports.clear();
+        imports.addAll(current ? Wire.readLongs(from) : List.of());
+        batched = ahead;
+        generation.incrementAndGet();
+    }
+
+    private void readObjects(DataInput from, int version) throws IOException {
+        Map<Member, ObjectState> read = new ConcurrentHashMap<>();
+        for (int left = from.readInt(); left > 0; left--) {
+            ObjectState object = new ObjectState(
+                    Wire.readObject(from),
+                    Wire.readSaved(from, version > 1),
+                    version <= WITHOUT_REMOVAL || from.readBoolean(),
+                    listener);
+            if (version > WITHOUT_OUTCOMES) {
+                object.decisions().read(from);
+            }
+            object.unconfirmed(object.hasCalls());
+            read.put(object.object(), object);
+        }
+        Collection<ObjectState> before = objects.values();
+        changed.clear();
+        keys.clear();
+        live.values().forEach(LiveReplica::unpin);
+        read.values().forEach(this::begin);
+        objects = read;
+        snapshotHasCalls = !changed.isEmpty();
+        uncompared = !read.isEmpty();
+        before.forEach(ObjectState::endDivergence);
+    }
+
+    /** Begins before the first entry. */
+    public void clear() throws IOException {
+        byte[] empty = Wire.bytes(new ReplicatedState(listener, givenUp)::write);
+        read(new DataInputStream(new ByteArrayInputStream(empty)));
+    }
+}

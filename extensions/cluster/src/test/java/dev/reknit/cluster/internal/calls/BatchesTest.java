@@ -1,0 +1,147 @@
+package dev.reknit.cluster.internal.calls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.cluster.internal.protocol.Answer;
+import dev.reknit.cluster.internal.protocol.Command;
+import dev.reknit.cluster.internal.protocol.Peer;
+import dev.reknit.cluster.internal.protocol.Protocol;
+import dev.reknit.cluster.internal.protocol.Report;
+import dev.reknit.cluster.internal.protocol.Wire;
+import dev.reknit.cluster.internal.raft.RatisSettings;
+import dev.reknit.cluster.internal.rpc.Futures;
+import dev.reknit.cluster.internal.rpc.RequestException;
+import dev.reknit.runtime.store.MemberStatus.Role;
+import dev.reknit.runtime.store.SharedStore.Member;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Which calls share an entry, with leaders that answer when they are told to. */
+class BatchesTest {
+    private static final Peer LEADER = new Peer("a", "here:1");
+    private static final Peer NEXT = new Peer("b", "there:1");
+
+    private final List<Sent> sent = new ArrayList<>();
+    private long nanos;
+    private final Batches batches = new Batches(
+            (leader, entry) -> {
+                Sent one = new Sent(leader, entry, new CompletableFuture<>());
+                sent.add(one);
+                return one.answer;
+            },
+            () -> nanos);
+
+    /** The oldest of the entries that are under way when a test begins. */
+    private Sent first;
+
+    private record Sent(Peer leader, byte[] entry, CompletableFuture<byte[]> answer) {
+        List<Long> numbers() {
+            Command command = Command.read(entry);
+            List<Command.Call> calls =
+                    command instanceof Command.Batch batch ? batch.calls() : List.of((Command.Call) command);
+            return calls.stream().map(Command.Call::number).toList();
+        }
+
+        void answer(long index, byte[] result) {
+            answer.complete(new Answer(index, result).bytes());
+        }
+    }
+
+    @BeforeEach
+    void sendAsManyAsNeedNotWait() {
+        IntStream.range(0, Batches.BUSY).forEach(each -> append(LEADER, 0));
+        assertThat(sent).hasSize(Batches.BUSY).allMatch(each -> each.entry[0] == 1);
+        first = sent.get(0);
+        sent.clear();
+    }
+
+    private CompletableFuture<Answer> append(Peer leader, long number) {
+        return batches.append(
+                leader,
+                new Command.Call(
+                        Command.Call.NO_TOKENS, UUID.randomUUID(), number, 1, new Member("Text", null), new byte[1]));
+    }
+
+    @Test
+    void callsThatWait_shareTheNextEntry_andEachHasItsAnswer() {
+        List<CompletableFuture<Answer>> answers = List.of(append(LEADER, 1), append(LEADER, 2), append(LEADER, 3));
+        assertThat(sent).isEmpty();
+        first.answer(6, Wire.NOTHING);
+        assertThat(sent).extracting(Sent::numbers).containsExactly(List.of(1L, 2L, 3L));
+        sent.get(0).answer(7, Answer.joined(List.of("x".getBytes(), new byte[2 << 20], "z".getBytes())));
+        assertThat(answers)
+                .extracting(each -> each.join().index() + new String(each.join().result()))
+                .containsExactly("7x", "7", "7z");
+    }
+
+    @Test
+    void entryThatFails_failsItsCalls_andNoOthers() {
+        List<CompletableFuture<Answer>> failing = List.of(append(LEADER, 1), append(LEADER, 2));
+        first.answer(6, Wire.NOTHING);
+        CompletableFuture<Answer> later = append(LEADER, 3);
+        sent.get(0).answer.completeExceptionally(RequestException.notNow("it does not lead"));
+        for (CompletableFuture<Answer> each : failing) {
+            assertThatThrownBy(() -> Futures.join(each))
+                    .isInstanceOfSatisfying(
+                            RequestException.class,
+                            no -> assertThat(no.mayBeDone()).isFalse());
+        }
+        assertThat(later).isNotDone();
+        assertThat(sent.get(1).numbers()).containsExactly(3L);
+    }
+
+    @Test
+    void leaderThatIsSilent_holdsUpNoCallForLong() {
+        append(NEXT, 1);
+        nanos += Batches.OVERDUE_NANOS - 1;
+        batches.goOn();
+        assertThat(sent).isEmpty();
+        nanos++;
+        batches.goOn();
+        assertThat(sent).extracting(Sent::leader).containsExactly(NEXT);
+    }
+
+    @Test
+    void callsForAnotherLeader_haveAnotherEntry() {
+        append(LEADER, 1);
+        append(NEXT, 2);
+        append(NEXT, 3);
+        first.answer(6, Wire.NOTHING);
+        sent.get(0).answer(7, Wire.NOTHING);
+        assertThat(sent).extracting(each -> each.leader.name() + each.numbers()).containsExactly("a[1]", "b[2, 3]");
+    }
+
+    @Test
+    void batch_isNeverTooLongForTheLog() {
+        IntStream.rangeClosed(0, Batches.MAX_CALLS).forEach(each -> append(LEADER, each));
+        first.answer(6, Wire.NOTHING);
+        assertThat(sent.get(0).numbers()).hasSize(Batches.MAX_CALLS);
+        assertThat(Batches.MAX_CALLS * (Batches.MAX_CALL_BYTES + Integer.BYTES))
+                .isLessThan(RatisSettings.MAX_BYTES - 1024);
+    }
+
+    @Test
+    void memberOfAnOlderVersion_isToldByItsShorterReport() {
+        Report today = new Report(
+                LEADER, Role.LEADER, 1, 10, 0, false, "", "", List.of(NEXT), 5, Protocol.NEWEST, 0, false, List.of());
+        byte[] bytes = Wire.bytes(today::write);
+        int afterProtocol = bytes.length - Long.BYTES - 1 - Integer.BYTES;
+        assertThat(Wire.read(Arrays.copyOf(bytes, afterProtocol), Report::read)).isEqualTo(today);
+        Report older = Wire.read(Arrays.copyOf(bytes, afterProtocol - Integer.BYTES - Long.BYTES), Report::read);
+        Report withBatches = Wire.read(Arrays.copyOf(bytes, afterProtocol - Integer.BYTES), Report::read);
+        assertThat(withBatches.knowsBatches()).isTrue();
+        assertThat(List.of(older, withBatches, Report.unreachable(NEXT, "")))
+                .extracting(Report::protocol)
+                .containsOnly(Protocol.INITIAL);
+        assertThat(Wire.read(bytes, Report::read)).isEqualTo(today).matches(Report::knowsBatches);
+        assertThat(List.of(older, Report.unreachable(NEXT, ""))).noneMatch(Report::knowsBatches);
+        assertThat(List.of(today, older)).extracting(Report::place).containsExactly(15L, 10L);
+    }
+}
