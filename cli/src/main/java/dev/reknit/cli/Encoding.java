@@ -19,7 +19,7 @@ import java.util.List;
  * Texts on their way in and out, in UTF-8 whatever the locale says: where it is C, as in cron, systemd and many containers, Java writes and reads
  * a question mark for each letter beyond ASCII.
  */
-final class Encoding {
+public final class Encoding {
     /** On Linux, the arguments of this process as they were given, each with a 0 behind it. */
     private static final Path GIVEN = Path.of("/proc/self/cmdline");
 
@@ -55,7 +55,7 @@ final class Encoding {
      *
      * @param given each with a 0 behind it; those of the JVM come first
      */
-    static String[] restored(String[] read, byte[] given) {
+    public static String[] restored(String[] read, byte[] given) {
         List<String> all = new ArrayList<>();
         int begin = 0;
         for (int i = 0; i < given.length; i++) {

@@ -1,19 +1,15 @@
 package dev.reknit.cli;
 
-import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.cli.command.CopyCommand;
+import dev.reknit.cli.command.RepairCommand;
+import dev.reknit.cli.exit.ExitCode;
+import dev.reknit.cli.exit.FailureText;
 import dev.reknit.runtime.internal.Redaction;
-import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.view.Json;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -29,43 +25,14 @@ final class Refusals implements IExecutionExceptionHandler, IParameterExceptionH
     @Override
     public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed) {
         PrintWriter err = command.getErr();
-        String text = text(
+        String text = FailureText.of(
                 failure, command.getCommand() instanceof RepairCommand || command.getCommand() instanceof CopyCommand);
         boolean json = parsed.originalArgs().contains(JSON);
-        err.println(json ? asJson(text, Reknit.CANNOT) : "reknit: " + text);
+        err.println(json ? asJson(text, ExitCode.CANNOT) : "reknit: " + text);
         if (parsed.originalArgs().contains(VERBOSE)) {
             failure.printStackTrace(err);
         }
-        return Reknit.CANNOT;
-    }
-
-    /**
-     * In words.
-     *
-     * @param writes whether the command needs to write
-     */
-    static String text(Exception failure, boolean writes) {
-        if (failure instanceof UncheckedIOException unchecked) {
-            return text(Objects.requireNonNull(unchecked.getCause()), writes);
-        }
-        Throwable cause =
-                failure instanceof StoreException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof AccessDeniedException denied && !writes) {
-            return "Cannot read " + denied.getFile() + ": permission denied. Give user "
-                    + System.getProperty("user.name") + " read access to it.";
-        }
-        if (failure instanceof StoreException
-                || failure instanceof StateReadException
-                || failure instanceof LocationException
-                || failure instanceof CannotException) {
-            return String.valueOf(failure.getMessage());
-        }
-        if (failure instanceof NoSuchFileException gone) {
-            return gone.getFile() + " disappeared while it was being read. Try again.";
-        }
-        return failure instanceof IOException
-                ? "Cannot read it: " + failure.getMessage() + "."
-                : "Internal error; run with --verbose for details: " + failure;
+        return ExitCode.CANNOT;
     }
 
     @Override
@@ -81,8 +48,8 @@ final class Refusals implements IExecutionExceptionHandler, IParameterExceptionH
             text = text.replace(each, Redaction.of(each));
         }
         if (Arrays.asList(arguments).contains(JSON)) {
-            err.println(asJson(text, CommandLine.ExitCode.USAGE));
-            return CommandLine.ExitCode.USAGE;
+            err.println(asJson(text, ExitCode.USAGE));
+            return ExitCode.USAGE;
         }
         err.println("reknit: " + text);
         if (isCommand) {
@@ -90,7 +57,7 @@ final class Refusals implements IExecutionExceptionHandler, IParameterExceptionH
             err.print("Usage: " + command.getHelp().synopsis(0));
         }
         err.println("More: " + command.getCommandSpec().qualifiedName() + " --help");
-        return CommandLine.ExitCode.USAGE;
+        return ExitCode.USAGE;
     }
 
     private static String asJson(String text, int code) {

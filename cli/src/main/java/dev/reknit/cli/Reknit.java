@@ -1,5 +1,39 @@
 package dev.reknit.cli;
 
+import dev.reknit.cli.command.BackupCommand;
+import dev.reknit.cli.command.BackupsCommand;
+import dev.reknit.cli.command.BreakerCommand;
+import dev.reknit.cli.command.CheckpointCommand;
+import dev.reknit.cli.command.ClusterCommand;
+import dev.reknit.cli.command.ConsoleCommand;
+import dev.reknit.cli.command.CopyCommand;
+import dev.reknit.cli.command.DiffCommand;
+import dev.reknit.cli.command.DoubtsCommand;
+import dev.reknit.cli.command.EventsCommand;
+import dev.reknit.cli.command.ExportCommand;
+import dev.reknit.cli.command.FilesCommand;
+import dev.reknit.cli.command.ForgetCommand;
+import dev.reknit.cli.command.GenerationsCommand;
+import dev.reknit.cli.command.HoldersCommand;
+import dev.reknit.cli.command.InitCommand;
+import dev.reknit.cli.command.ListCommand;
+import dev.reknit.cli.command.LogCommand;
+import dev.reknit.cli.command.QuorumCommand;
+import dev.reknit.cli.command.RecoverCommand;
+import dev.reknit.cli.command.RekeyCommand;
+import dev.reknit.cli.command.ReliabilityCommand;
+import dev.reknit.cli.command.RepairCommand;
+import dev.reknit.cli.command.RestoreCommand;
+import dev.reknit.cli.command.RunsCommand;
+import dev.reknit.cli.command.ShowCommand;
+import dev.reknit.cli.command.StandbyCommand;
+import dev.reknit.cli.command.StatusCommand;
+import dev.reknit.cli.command.StrandedCommand;
+import dev.reknit.cli.command.TakeoverCommand;
+import dev.reknit.cli.command.TopCommand;
+import dev.reknit.cli.command.VerifyCommand;
+import dev.reknit.cli.exit.ExitCode;
+import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.store.FileOwners;
 import java.io.PrintWriter;
@@ -66,12 +100,6 @@ import picocli.CommandLine.ScopeType;
             "3:failed: no such store or object, a wrong key, or damage"
         })
 public final class Reknit {
-    /** Something was found. */
-    static final int FOUND = 1;
-
-    /** It cannot be done. */
-    static final int CANNOT = 3;
-
     /** Saved lists may be linked through very many objects, and are walked along. */
     private static final long STACK_BYTES = 1L << 30;
 
@@ -109,7 +137,7 @@ public final class Reknit {
                 .forEach(each -> each.getCommandSpec().usageMessage().hidden(false));
         if (arguments.length == 0) {
             line.usage(err);
-            return CommandLine.ExitCode.USAGE;
+            return ExitCode.USAGE;
         }
         return line.execute(arguments);
     }

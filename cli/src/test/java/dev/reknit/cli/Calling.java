@@ -9,7 +9,7 @@ import dev.reknit.runtime.Guard;
 import java.io.IOException;
 
 /** A program with a guarded call and without durable objects, until its input ends. */
-final class Calling {
+public final class Calling {
     private static final Guard PRICES =
             Guard.of("prices", policy(Retry.class), policy(CircuitBreaker.class), policy(Bulkhead.class));
 

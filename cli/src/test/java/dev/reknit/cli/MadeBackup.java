@@ -2,6 +2,8 @@ package dev.reknit.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.cli.location.RepositoryArguments;
+import dev.reknit.cli.location.Scratch;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.BackupTarget;

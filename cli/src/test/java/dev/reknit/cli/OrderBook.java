@@ -22,7 +22,7 @@ import java.util.Map;
 
 /** A durable class as the weaver leaves it, by hand. */
 @Checkpointed(name = "com.acme.OrderBook", keep = 9)
-final class OrderBook implements Tracked, Saveable {
+public final class OrderBook implements Tracked, Saveable {
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
     private static final DurableGate DURABLE =
             DurableGate.of(LOOKUP, OrderBook.class.getName() + "," + Order.class.getName());
@@ -49,17 +49,17 @@ final class OrderBook implements Tracked, Saveable {
     private final List<Object> notes = new TrackedArrayList<>();
     private long volume;
 
-    OrderBook(String market) {
+    public OrderBook(String market) {
         this.market = market;
         DURABLE.constructed(this);
     }
 
-    OrderBook(StateReader from) {
+    public OrderBook(StateReader from) {
         throw new AssertionError("roots are filled, not made");
     }
 
     /** Refers to one thing in several ways, and to itself. */
-    void goRoundInCircles() {
+    public void goRoundInCircles() {
         notes.add(orders);
         notes.add(notes);
         notes.add(this);
@@ -68,7 +68,7 @@ final class OrderBook implements Tracked, Saveable {
 
     /** Places an order; an amount of 0 takes it back. */
     @Journaled
-    void place(long number, String item, long amount) {
+    public void place(long number, String item, long amount) {
         JournaledCall call = PLACE.open(this);
         try {
             StateWriter arguments = call.arguments();

@@ -28,15 +28,15 @@ import java.util.stream.Stream;
  * A store of shops with two packs and a pruned log. The older pack has all shops. In the newer one, every tenth has sold
  * more, and its successor is removed. The log changes shops 0 and 2, removes shop 3, and adds one.
  */
-final class PackedStore {
-    static final int SHOPS = 300;
+public final class PackedStore {
+    public static final int SHOPS = 300;
 
     final Path folder;
 
     /** The acknowledged sales of tea, by town. */
-    final Map<String, Integer> sales = new TreeMap<>();
+    public final Map<String, Integer> sales = new TreeMap<>();
 
-    PackedStore(Path folder, FolderStoreSettings settings) {
+    public PackedStore(Path folder, FolderStoreSettings settings) {
         this.folder = folder;
         run(folder, settings, () -> {
             IntStream.range(0, SHOPS).forEach(each -> Checkpoints.release(sell(each)));
@@ -56,7 +56,7 @@ final class PackedStore {
         });
     }
 
-    static String town(int number) {
+    public static String town(int number) {
         return "town" + (1000 + number);
     }
 
@@ -73,13 +73,13 @@ final class PackedStore {
     }
 
     /** Lets the next compaction prune the records so far. */
-    static void fillSegment() {
+    public static void fillSegment() {
         for (int i = 0; i < 20; i++) {
             long unused = current().store().append(100, to -> to.put(new byte[1000]), Durability.SYNC);
         }
     }
 
-    static void compact() {
+    public static void compact() {
         current().submit(current().compactor()::compact).join();
     }
 
@@ -87,11 +87,11 @@ final class PackedStore {
         return Durables.of(Environment.current()).known("default");
     }
 
-    static void run(Path folder, FolderStoreSettings settings, Runnable application) {
+    public static void run(Path folder, FolderStoreSettings settings, Runnable application) {
         run(() -> FolderStore.open(folder, settings), application);
     }
 
-    static void run(Supplier<FolderStore> store, Runnable application) {
+    public static void run(Supplier<FolderStore> store, Runnable application) {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         try (Environment.Binding ignored = environment.bind()) {
             Stores.of(environment).bind("default", store.get());
@@ -102,7 +102,7 @@ final class PackedStore {
     }
 
     /** Returns the sales that an application finds, and checks that a compaction keeps them. */
-    static Map<String, Integer> recover(Path folder, FolderStoreSettings settings) {
+    public static Map<String, Integer> recover(Path folder, FolderStoreSettings settings) {
         Map<String, Integer> found = new TreeMap<>();
         run(folder, settings, () -> {
             found.putAll(load());
@@ -112,7 +112,7 @@ final class PackedStore {
         return found;
     }
 
-    static Map<String, Integer> load() {
+    public static Map<String, Integer> load() {
         Map<String, Integer> found = new TreeMap<>();
         for (String each : Checkpoints.keys(Shop.class)) {
             Shop shop = new Shop(each);
@@ -122,29 +122,29 @@ final class PackedStore {
         return found;
     }
 
-    static List<Path> files(Path folder, String suffix) throws IOException {
+    public static List<Path> files(Path folder, String suffix) throws IOException {
         try (Stream<Path> all = Files.list(folder)) {
             return all.filter(each -> each.toString().endsWith(suffix)).sorted().toList();
         }
     }
 
-    void copyTo(Path other) throws IOException {
+    public void copyTo(Path other) throws IOException {
         for (Path each : files(folder, "")) {
             Files.copy(each, other.resolve(each.getFileName()));
         }
     }
 
-    static void damage(Path file, String text) throws IOException {
+    public static void damage(Path file, String text) throws IOException {
         damage(file, Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text));
     }
 
-    static void damage(Path file, long offset) throws IOException {
+    public static void damage(Path file, long offset) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[(int) offset] ^= 0x55;
         Files.write(file, bytes);
     }
 
-    static List<JsonNode> json(Shelf.Said said) throws IOException {
+    public static List<JsonNode> json(Shelf.Said said) throws IOException {
         return new ObjectMapper()
                 .readerFor(JsonNode.class)
                 .<JsonNode>readValues(said.out())

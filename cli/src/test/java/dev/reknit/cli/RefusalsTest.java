@@ -2,6 +2,9 @@ package dev.reknit.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.cli.command.CheckpointCommand;
+import dev.reknit.cli.exit.FailureText;
+import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.store.StoreException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -22,11 +25,11 @@ class RefusalsTest {
     void deniedAccess_asksForReadAccessOnlyUnlessTheCommandWrites() {
         AccessDeniedException denied = new AccessDeniedException("books");
         StoreException failed = new StoreException("Cannot open the store: give it read and write access.", denied);
-        assertThat(Refusals.text(denied, false))
+        assertThat(FailureText.of(denied, false))
                 .startsWith("Cannot read books: permission denied. Give user ")
                 .endsWith(" read access to it.");
-        assertThat(Refusals.text(failed, false)).doesNotContain("write");
-        assertThat(Refusals.text(failed, true)).contains("write");
+        assertThat(FailureText.of(failed, false)).doesNotContain("write");
+        assertThat(FailureText.of(failed, true)).contains("write");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.reknit.cli;
 
+import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.FolderStore;
@@ -13,16 +14,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Folders with stores, and what commands say of them. */
-final class Shelf {
-    static final FolderStoreSettings SETTINGS =
+public final class Shelf {
+    public static final FolderStoreSettings SETTINGS =
             FolderStoreSettings.DEFAULTS.withLog(LogSettings.DEFAULTS.withSegmentBytes(16 << 10));
 
     private Shelf() {}
 
     /** What a command said, and how it ended. Times are {@code 2026-11-21T21:00:00.000Z}. */
-    record Said(int code, String out, String err) {}
+    public record Said(int code, String out, String err) {}
 
-    static Said run(Object... arguments) {
+    public static Said run(Object... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         String[] texts = new String[arguments.length];
@@ -30,7 +31,7 @@ final class Shelf {
             texts[i] = arguments[i].toString();
         }
         int code = Reknit.run(new PrintWriter(out), new PrintWriter(err), texts);
-        if (code <= Reknit.FOUND && List.of(texts).indexOf("backup") == 0) {
+        if (code <= ExitCode.FOUND && List.of(texts).indexOf("backup") == 0) {
             MadeBackup.assertComesBack(List.of(texts));
         }
         return new Said(code, timeless(out.toString()), timeless(err.toString()));
@@ -44,11 +45,11 @@ final class Shelf {
     }
 
     /** A store with two order books: "main" with a full checkpoint, one that builds on it, and calls; "spare" without orders. */
-    static void fill(Path folder) {
+    public static void fill(Path folder) {
         fill(folder, SETTINGS);
     }
 
-    static void fill(Path folder, FolderStoreSettings settings) {
+    public static void fill(Path folder, FolderStoreSettings settings) {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         try (Environment.Binding ignored = environment.bind()) {
             Stores.of(environment).bind("default", FolderStore.open(folder, settings));

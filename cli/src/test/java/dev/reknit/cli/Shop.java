@@ -30,7 +30,7 @@ import java.util.Map;
 
 /** A durable class that logs effects, as the weaver leaves it. */
 @Checkpointed(name = "com.acme.Shop", keep = 2)
-final class Shop implements Tracked, Saveable {
+public final class Shop implements Tracked, Saveable {
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
     private static final DurableGate DURABLE = DurableGate.of(LOOKUP, Shop.class.getName());
     private static final JournalGate SELL = JournalGate.of(LOOKUP, "sell", "(Ljava/lang/String;I)V");
@@ -50,16 +50,16 @@ final class Shop implements Tracked, Saveable {
     @Key
     private final String town;
 
-    final Map<String, Integer> sold = new TrackedTreeMap<>();
-    final List<Object> notes = new TrackedArrayList<>();
+    public final Map<String, Integer> sold = new TrackedTreeMap<>();
+    public final List<Object> notes = new TrackedArrayList<>();
 
-    Shop(String town) {
+    public Shop(String town) {
         this.town = town;
         DURABLE.constructed(this);
     }
 
     /** Runs an application, and leaves its store in a folder as a crash would. */
-    static void crashAfter(Path folder, Runnable application) {
+    public static void crashAfter(Path folder, Runnable application) {
         Path live = folder.resolveSibling("live");
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         try (Environment.Binding ignored = environment.bind()) {
@@ -72,7 +72,7 @@ final class Shop implements Tracked, Saveable {
     }
 
     /** Leaves the store of the manual: a call, a checkpoint, and two more calls. */
-    static void fill(Path folder) {
+    public static void fill(Path folder) {
         crashAfter(folder, () -> {
             Shop shop = new Shop("york");
             shop.sell("tea", 2);
@@ -83,7 +83,7 @@ final class Shop implements Tracked, Saveable {
     }
 
     @Journaled(arguments = true)
-    void sell(String item, int count) {
+    public void sell(String item, int count) {
         JournaledCall call = SELL.open(this);
         StateWriter arguments = call.arguments();
         if (arguments != null) {
@@ -101,7 +101,7 @@ final class Shop implements Tracked, Saveable {
     }
 
     @Atomic
-    void together(Shop other, Runnable body) {
+    public void together(Shop other, Runnable body) {
         var call = TOGETHER.open(this, new Object[] {other, body});
         body.run();
         call.succeeded(null);

@@ -1,21 +1,20 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.store.internal.ForwardingFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A folder in which each force of a file waits until it is let go on, from {@link #hold} on; it counts them. */
-final class HeldForces implements Folder {
-    private final Folder folder;
+final class HeldForces extends ForwardingFolder {
     private final AtomicInteger forces = new AtomicInteger();
     private final Semaphore held = new Semaphore(0);
     private final Semaphore released = new Semaphore(0);
     private volatile boolean holding;
 
     HeldForces(Folder folder) {
-        this.folder = folder;
+        super(folder);
     }
 
     void hold() {
@@ -55,37 +54,12 @@ final class HeldForces implements Folder {
 
     @Override
     public DataFile create(String name) throws IOException {
-        return new HeldFile(folder.create(name));
+        return new HeldFile(super.create(name));
     }
 
     @Override
     public DataFile open(String name) throws IOException {
-        return new HeldFile(folder.open(name));
-    }
-
-    @Override
-    public void rename(String from, String to) throws IOException {
-        folder.rename(from, to);
-    }
-
-    @Override
-    public void delete(String name) throws IOException {
-        folder.delete(name);
-    }
-
-    @Override
-    public List<String> list() throws IOException {
-        return folder.list();
-    }
-
-    @Override
-    public void sync() throws IOException {
-        folder.sync();
-    }
-
-    @Override
-    public void close() throws IOException {
-        folder.close();
+        return new HeldFile(super.open(name));
     }
 
     private final class HeldFile implements DataFile {

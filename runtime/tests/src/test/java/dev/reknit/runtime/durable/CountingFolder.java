@@ -2,46 +2,28 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.internal.ForwardingFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Counts the bytes that are read from a folder. */
-record CountingFolder(Folder folder, AtomicLong bytesRead) implements Folder {
+final class CountingFolder extends ForwardingFolder {
+    private final AtomicLong bytesRead;
+
+    CountingFolder(Folder folder, AtomicLong bytesRead) {
+        super(folder);
+        this.bytesRead = bytesRead;
+    }
+
     @Override
     public DataFile create(String name) throws IOException {
-        return new Counted(folder.create(name), bytesRead);
+        return new Counted(super.create(name), bytesRead);
     }
 
     @Override
     public DataFile open(String name) throws IOException {
-        return new Counted(folder.open(name), bytesRead);
-    }
-
-    @Override
-    public void rename(String from, String to) throws IOException {
-        folder.rename(from, to);
-    }
-
-    @Override
-    public void delete(String name) throws IOException {
-        folder.delete(name);
-    }
-
-    @Override
-    public List<String> list() throws IOException {
-        return folder.list();
-    }
-
-    @Override
-    public void sync() throws IOException {
-        folder.sync();
-    }
-
-    @Override
-    public void close() throws IOException {
-        folder.close();
+        return new Counted(super.open(name), bytesRead);
     }
 
     private record Counted(DataFile file, AtomicLong bytesRead) implements DataFile {

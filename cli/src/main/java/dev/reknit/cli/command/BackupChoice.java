@@ -1,0 +1,147 @@
+package dev.reknit.cli.command;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.inspect.PointInTime;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.backup.Backup;
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.internal.Location;
+import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.runtime.internal.Locations;
+import java.io.File;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that choose a backup. If the choice is in doubt, the command fails rather than take another backup. */
+final class BackupChoice {
+    @Option(names = "--backup", paramLabel = "NUMBER|NAME", description = "The backup; by default the newest.")
+    private @Nullable String wanted;
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            converter = PointInTime.Converter.class,
+            description = "The newest backup completed by an instant such as 2026-11-21T21:00. A store is"
+                    + " restored to that instant, or to a journal position.")
+    private PointInTime at = PointInTime.NEWEST;
+
+    @Option(
+            names = "--of",
+            paramLabel = "SOURCE",
+            description =
+                    "The source, if there are several: its path or the end of it, its id, or its host. The path of a store within a folder selects that store.")
+    private @Nullable String source;
+
+    boolean isExplicit() {
+        return wanted != null;
+    }
+
+    /** Returns the moment to restore; null if a backup is restored as it is. */
+    @Nullable
+    PointInTime moment() {
+        return isExplicit() || at.equals(PointInTime.NEWEST) ? null : at.instant();
+    }
+
+    /** Returns the backups of the chosen source, oldest first. */
+    List<Backup> candidates(BackupRepository backups) {
+        List<BackupRepository.Details> found = backups.details().stream()
+                .filter(this::isOfSource)
+                .filter(each -> isWanted(each.backup()))
+                .toList();
+        Map<String, String> sources = new TreeMap<>();
+        found.forEach(each -> sources.put(
+                each.backup().source(),
+                each.sourceId().isEmpty()
+                        ? each.path() + " (by --backup " + each.backup().number() + ")"
+                        : each.path() + "#" + each.sourceId() + " (host " + each.host() + ")"));
+        if (sources.size() > 1) {
+            throw new CannotException("There are backups of several folders; select one with --of: "
+                    + Texts.plain(String.join(", ", sources.values())) + ".");
+        }
+        List<Backup> all = found.stream().map(BackupRepository.Details::backup).toList();
+        refuseUnreadable(backups, all);
+        refuseMisdated(all);
+        if (all.isEmpty()) {
+            throw noSuchBackup(backups);
+        }
+        return all;
+    }
+
+    /** Nothing is known of an unreadable backup but its number, so it may be the one that is meant. */
+    private void refuseUnreadable(BackupRepository backups, List<Backup> all) {
+        long before = before(all).map(Backup::number).orElse(0L);
+        long after = all.stream()
+                .mapToLong(Backup::number)
+                .filter(each -> each > before)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+        backups.unreadable().subMap(before, after).forEach((number, reason) -> {
+            if (wanted == null || wanted.equals("" + number) || (before == 0 && !wanted.matches("\\d+"))) {
+                throw new CannotException("Backup " + number + " cannot be read, and nothing was changed. " + reason
+                        + ". Choose another with --backup " + (before == 0 ? "NUMBER" : before)
+                        + ", or delete it with reknit forget.");
+            }
+        });
+    }
+
+    /** If a clock was set back across the chosen time, a backup that is dated before it may have later data. */
+    private void refuseMisdated(List<Backup> all) {
+        PointInTime moment = moment();
+        for (int i = 1; moment != null && i < all.size(); i++) {
+            Backup earlier = all.get(i - 1);
+            Backup later = all.get(i);
+            if (!moment.isAtOrAfter(earlier.ended(), 0) && moment.isAtOrAfter(later.ended(), 0)) {
+                throw new CannotException("--at is ambiguous: backup " + later.number() + " is dated " + later.ended()
+                        + ", but follows backup " + earlier.number() + " of " + earlier.ended()
+                        + ". Choose one with --backup, or delete the misdated one with reknit forget.");
+            }
+        }
+    }
+
+    Optional<Backup> before(List<Backup> all) {
+        return all.stream()
+                .filter(each -> at.instant().isAtOrAfter(each.ended(), each.position()))
+                .reduce((one, later) -> later);
+    }
+
+    Backup last(BackupRepository backups, List<Backup> all) {
+        return before(all).orElseThrow(() -> noSuchBackup(backups));
+    }
+
+    private static CannotException noSuchBackup(BackupRepository backups) {
+        return new CannotException(
+                "There is no such backup. To list them, run: reknit backups " + Texts.argument("" + backups));
+    }
+
+    private boolean isWanted(Backup backup) {
+        return wanted == null || wanted.equals(wanted.matches("\\d+") ? "" + backup.number() : backup.name());
+    }
+
+    private boolean isOfSource(BackupRepository.Details backup) {
+        if (source == null) {
+            return !backup.isNested();
+        }
+        String name = source.replaceFirst("(?<=.)/$", "");
+        return (!backup.isNested() && (name.equals(backup.sourceId()) || name.equals(backup.host())))
+                || Stream.of(backup.path(), backup.path() + "#" + backup.sourceId())
+                        .anyMatch(each -> each.equals(name)
+                                || each.endsWith(File.separator + name)
+                                || each.equals(absolute(name)));
+    }
+
+    /** A value that cannot be parsed selects by its text alone: the folder may be gone, or on another system. */
+    private static String absolute(String source) {
+        try {
+            return Locations.parse(source) instanceof Location.Local folder
+                    ? folder.path().toAbsolutePath().normalize().toString()
+                    : source;
+        } catch (LocationException e) {
+            return source;
+        }
+    }
+}

@@ -1,0 +1,246 @@
+package dev.reknit.cli.command;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.exit.ExitCode;
+import dev.reknit.cli.location.ClusterFiles;
+import dev.reknit.cli.location.LocationArguments;
+import dev.reknit.cli.location.RepositoryArguments;
+import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.render.WorkProgress;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.backup.Backup;
+import dev.reknit.runtime.backup.BackupKind;
+import dev.reknit.runtime.backup.BackupOptions;
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.backup.Retention;
+import dev.reknit.runtime.backup.Throttle;
+import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.time.SystemTime;
+import dev.reknit.runtime.view.Json;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.regex.PatternSyntaxException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code reknit backup FOLDER --to TARGET}. */
+@Command(
+        name = "backup",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Backs up a folder, a file or a store, which may be in use. Unchanged data is stored once.",
+            "An interrupted backup continues when it is run again. Exits with 1 if the backup is incomplete, or if it found damage or a sudden loss of data."
+        })
+public final class BackupCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private RepositoryArguments arguments = new RepositoryArguments();
+
+    @Parameters(
+            index = "0",
+            paramLabel = "FOLDER",
+            converter = LocationArguments.Store.class,
+            description = "The folder or file, or the URL of a store in a database.")
+    private String source = "";
+
+    @Option(names = "--to", required = true, paramLabel = "TARGET", description = RepositoryArguments.DESCRIPTION)
+    private BackupTarget target;
+
+    @Option(
+            names = "--kind",
+            paramLabel = "KIND",
+            description = {
+                "Which files are read: all (full), those that changed since the last backup (incremental), or since the last full one"
+                        + " (differential). Default: ${DEFAULT-VALUE}."
+            })
+    private BackupKind kind = BackupKind.INCREMENTAL;
+
+    @Option(names = "--name", description = "A name for the backup. --keep never deletes a named backup; forget does.")
+    private String name = "";
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "PATTERN",
+            description = "Excludes files and folders whose name or path matches, such as '*.tmp' or 'target/**'.")
+    private List<String> excluded = new ArrayList<>();
+
+    @Option(
+            names = "--keep",
+            paramLabel = "RULES",
+            description = "The retention policy, such as 'within 2d, 7 daily, 12 monthly'. Other backups of this"
+                    + " source are deleted.")
+    private @Nullable String keep;
+
+    @Option(names = "--max-rate", paramLabel = "MIB", description = "Limits the read rate, in MiB per second.")
+    private int maxRate;
+
+    @Option(
+            names = "--label",
+            description = "Identifies the source instead of the host name, which changes in containers.")
+    private String label = "";
+
+    @Option(names = "--existing", description = "Fails if the repository does not exist yet; see reknit init.")
+    private boolean existing;
+
+    @Option(names = "--dry-run", description = "Lists the backups that --keep would delete, and changes nothing.")
+    private boolean dryRun;
+
+    @Option(names = "--json", description = "Prints one JSON object.")
+    private boolean json;
+
+    private final List<String> problems = new ArrayList<>();
+
+    @Override
+    public Integer call() throws IOException {
+        Retention retention = retention();
+        try {
+            excluded.forEach(each -> FileSystems.getDefault().getPathMatcher("glob:" + each));
+        } catch (PatternSyntaxException e) {
+            throw new ParameterException(spec.commandLine(), "--exclude " + e.getPattern() + ": " + e.getDescription());
+        }
+        if (name.matches("\\d+") || maxRate < 0) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    maxRate < 0
+                            ? "--max-rate: allowed: 0 for no limit, or more"
+                            : "--name: " + name + " would be mistaken for the number of a backup; add a letter");
+        }
+        StorePlace place = new StorePlace(source);
+        Path path = place.pathIfAny();
+        if (path != null && !Files.exists(path)) {
+            throw new CannotException("There is no " + source + ".");
+        }
+        String ofCluster = path == null ? null : ClusterFiles.instead(path);
+        if (ofCluster != null) {
+            throw new CannotException("Cannot back up " + source + ": " + ofCluster);
+        }
+        Collection<StorePlace> objects = place.objects().values();
+        Collection<StorePlace> sources = objects.isEmpty() ? List.of(place) : objects;
+        if (existing) {
+            arguments.look(target).close();
+        }
+        KnownRepositories known = new KnownRepositories(
+                path == null ? place.toString() : path.toRealPath().toString(), target);
+        if (dryRun) {
+            preview(sources, retention, known.id());
+            return 0;
+        }
+        try (BackupRepository backups = arguments.create(target, known.id()).labelSources(label)) {
+            for (StorePlace each : sources) {
+                backUp(backups, each, retention);
+            }
+            if (!known.remember(backups.id()) && !existing && !json) {
+                spec.commandLine()
+                        .getOut()
+                        .println(
+                                "The id of the repository cannot be saved. Set XDG_STATE_HOME or pass --existing, so that a missing mount is noticed.");
+            }
+        }
+        return problems.isEmpty() ? 0 : ExitCode.FOUND;
+    }
+
+    private void backUp(BackupRepository backups, StorePlace place, @Nullable Retention retention) throws IOException {
+        long begun = System.nanoTime();
+        Backup backup;
+        try (WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
+            BackupOptions options = new BackupOptions(
+                    kind,
+                    name,
+                    excluded,
+                    maxRate == 0
+                            ? progress
+                            : progress.andThen(new Throttle(() -> (long) maxRate << 20, SystemTime.INSTANCE)),
+                    problems::add);
+            backup = place.pathIfAny() == null
+                    ? backUpStore(backups, place, options)
+                    : backups.backUp(place.path(), options);
+        }
+        int deleted = 0;
+        try {
+            deleted = retention == null
+                    ? 0
+                    : backups.keep(retention, backup.source()).size();
+        } catch (StoreException e) {
+            problems.add("" + e.getMessage());
+        }
+        tell(backup, deleted, System.nanoTime() - begun);
+    }
+
+    private static Backup backUpStore(BackupRepository backups, StorePlace place, BackupOptions options)
+            throws IOException {
+        try (Folder store = place.look()) {
+            return backups.backUpStore(store, options);
+        }
+    }
+
+    private void preview(Collection<StorePlace> sources, @Nullable Retention retention, String knownId)
+            throws IOException {
+        List<Backup> expiring = new ArrayList<>();
+        try (BackupRepository backups =
+                BackupRepository.open(target.read(""), RepositoryArguments.orNone(arguments.keys()))) {
+            backups.labelSources(label).expect(knownId);
+            for (StorePlace each : sources) {
+                try (Folder database = each.pathIfAny() == null ? each.look() : null) {
+                    String own = database == null ? backups.sourceOf(each.path()) : backups.sourceOf(database);
+                    expiring.addAll(retention == null ? List.of() : backups.expiring(retention, own));
+                }
+            }
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            out.println(Json.of(Map.of(
+                    "dryRun",
+                    true,
+                    "expiring",
+                    expiring.stream().map(Backup::number).toList())));
+        } else {
+            expiring.forEach(
+                    each -> out.println("would delete backup " + each.number() + ForgetCommand.described(each)));
+            out.println("Nothing has been changed.");
+        }
+    }
+
+    private @Nullable Retention retention() {
+        try {
+            return keep == null ? null : Retention.of(keep);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--keep: " + e.getMessage());
+        }
+    }
+
+    private void tell(Backup backup, int deleted, long nanos) {
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            Map<String, Object> map = RepositoryArguments.asMap(backup);
+            map.put("problems", problems);
+            map.put("deleted", deleted);
+            out.println(Json.of(map));
+            return;
+        }
+        problems.forEach(each -> out.println(Texts.plain(each)));
+        out.println("backup " + backup.number() + " of " + Texts.plain(backup.source()) + ": " + backup.files()
+                + " files, " + Texts.size(backup.bytes()) + "; " + Texts.size(backup.read()) + " read, "
+                + Texts.size(backup.stored()) + " new; " + WorkProgress.time(nanos));
+        if (deleted > 0) {
+            out.println(deleted == 1 ? "1 older backup deleted" : deleted + " older backups deleted");
+        }
+    }
+}

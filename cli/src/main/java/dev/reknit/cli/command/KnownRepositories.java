@@ -1,0 +1,55 @@
+package dev.reknit.cli.command;
+
+import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.runtime.internal.Locations;
+import dev.reknit.runtime.store.SharedFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+
+/**
+ * Remembers, in the user's state directory, the repository that a source was backed up to. An unmounted target looks
+ * like a new one otherwise.
+ */
+final class KnownRepositories {
+    private final Path file;
+
+    KnownRepositories(String source, BackupTarget target) {
+        String configured = System.getenv().getOrDefault("XDG_STATE_HOME", "");
+        String directory = configured.isEmpty() ? System.getProperty("user.home") + "/.local/state" : configured;
+        Path state;
+        try {
+            state = Locations.path(directory);
+        } catch (LocationException unusable) {
+            state = Path.of(""); // Not absolute, so nothing is written.
+        }
+        UUID name = UUID.nameUUIDFromBytes((source + "\n" + target.absolute()).getBytes(StandardCharsets.UTF_8));
+        file = state.resolve("reknit").resolve("repositories").resolve(name.toString());
+    }
+
+    /** Returns the id; empty if none is known. */
+    String id() {
+        try {
+            return Files.readString(file);
+        } catch (IOException unknown) {
+            return "";
+        }
+    }
+
+    /** Returns false if the user has no writable state directory. */
+    boolean remember(String id) {
+        try {
+            if (file.isAbsolute() && !id.equals(id())) {
+                SharedFiles.createFolder(file.resolveSibling(""));
+                Files.deleteIfExists(file);
+                SharedFiles.create(file, id.getBytes(StandardCharsets.UTF_8));
+            }
+            return file.isAbsolute();
+        } catch (IOException readOnly) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package dev.reknit.cli.command;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.StoredObject;
+import dev.reknit.cli.location.StoreArguments;
+import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.durable.Identity;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Parameters;
+
+/** Which object of which store a command is about. */
+final class ObjectArguments extends StoreArguments {
+    private static final int MOST_NAMED = 10;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "NAME",
+            description = "The name of the object, with or without its package. Optional if there is only one.")
+    private @Nullable String name;
+
+    @Parameters(index = "2", arity = "0..1", paramLabel = "KEY", description = "Its key, if it has one.")
+    private @Nullable String key;
+
+    /** Where several processes share a store, each object has a place of its own. */
+    @Override
+    public StorePlace place() {
+        StorePlace all = super.place();
+        Map<Identity, StorePlace> objects = all.objects();
+        List<Identity> fitting = objects.keySet().stream().filter(this::fits).toList();
+        if (fitting.size() == 1) {
+            return Objects.requireNonNull(objects.get(fitting.get(0)));
+        }
+        if (objects.isEmpty()) {
+            return all;
+        }
+        throw new CannotException((fitting.isEmpty()
+                        ? "There is no such object. There are: "
+                        : "Which object? There are: ")
+                + (fitting.isEmpty() ? objects.keySet() : fitting)
+                        .stream().limit(MOST_NAMED).map(Identity::toString).collect(Collectors.joining(", "))
+                + ". All of them: reknit list " + Texts.argument(all.text()));
+    }
+
+    /** Passes on all that fit, in order; none only if the store has none and none is asked for. */
+    void select(Holdings holdings, Consumer<StoredObject> to) {
+        if (name == null) {
+            holdings.all().forEach(to);
+            return;
+        }
+        boolean any = false;
+        for (String each : holdings.names()) {
+            Identity first = new Identity(each, key);
+            if (fits(first)) {
+                Iterator<StoredObject> rest = holdings.from(first)
+                        .takeWhile(next -> next.name().equals(each) && fits(next.identity()))
+                        .iterator();
+                any |= rest.hasNext();
+                rest.forEachRemaining(to);
+            }
+        }
+        if (!any) {
+            String instead = instead(holdings);
+            throw new CannotException("There is no " + (holdings.damage() == null ? "" : "readable ") + "object " + name
+                    + (key == null ? "" : " " + Texts.quoted(key)) + " in this store. "
+                    + Objects.requireNonNullElse(holdings.damage(), instead));
+        }
+    }
+
+    /** The first few of some objects, and their number. */
+    private static final class Sample implements Consumer<StoredObject> {
+        final List<StoredObject> first = new ArrayList<>();
+        long count;
+
+        @Override
+        public void accept(StoredObject object) {
+            if (count++ < MOST_NAMED) {
+                first.add(object);
+            }
+        }
+    }
+
+    /** Whether an object is one that the command is about. */
+    boolean fits(Identity identity) {
+        return (name == null || identity.name().equals(name) || identity.name().endsWith("." + name))
+                && (key == null || key.equals(identity.key()));
+    }
+
+    private String instead(Holdings holdings) {
+        Sample all = new Sample();
+        Sample ofThatKey = new Sample();
+        holdings.all().forEach(each -> {
+            all.accept(each);
+            if (key == null && Objects.equals(each.key(), name)) {
+                ofThatKey.accept(each);
+            }
+        });
+        if (ofThatKey.count == 0) {
+            return there(all);
+        }
+        return name + " is a key: "
+                + ofThatKey.first.stream().map(each -> command("show", each)).collect(Collectors.joining(", or "))
+                + ".";
+    }
+
+    /** A command about an object, for the user to give. */
+    String command(String command, StoredObject holding) {
+        String ofKey = holding.key() == null ? "" : " " + Texts.argument(holding.key());
+        return "reknit " + command + " " + Texts.argument(place().toString()) + " " + Texts.argument(holding.name())
+                + ofKey;
+    }
+
+    private String there(Sample objects) {
+        if (objects.count == 0) {
+            return "The store has no object at all.";
+        }
+        String more = objects.count <= MOST_NAMED
+                ? "."
+                : ", and " + (objects.count - MOST_NAMED) + " more: reknit list " + Texts.argument(place().toString());
+        return (objects.count == 1 ? "There is only " : "There are: ")
+                + objects.first.stream().map(StoredObject::toString).collect(Collectors.joining(", "))
+                + more;
+    }
+
+    /** The only one that fits. */
+    StoredObject one(Holdings holdings) {
+        Sample fitting = new Sample();
+        select(holdings, fitting);
+        if (fitting.count == 1) {
+            return fitting.first.get(0);
+        }
+        throw new CannotException(
+                fitting.count == 0
+                        ? Objects.requireNonNullElse(holdings.damage(), there(fitting))
+                        : "Which object? " + there(fitting));
+    }
+}

@@ -1,0 +1,290 @@
+package dev.reknit.cli.command;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.exit.ExitCode;
+import dev.reknit.cli.inspect.Checkpoint;
+import dev.reknit.cli.inspect.PointInTime;
+import dev.reknit.cli.location.LocationArguments;
+import dev.reknit.cli.location.RepositoryArguments;
+import dev.reknit.cli.location.Scratch;
+import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.render.WorkProgress;
+import dev.reknit.cli.repair.StoreRestoration;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.backup.Backup;
+import dev.reknit.runtime.backup.BackupProgress;
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.StoreRestore;
+import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.view.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code reknit restore TARGET [PATH] --to FOLDER}. */
+@Command(
+        name = "restore",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Restores a backup, one file or folder of it, or one durable object, and verifies every byte.",
+            "Exits with 1 if the result is incomplete."
+        })
+public final class RestoreCommand extends RepositoryCommand {
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "PATH|NAME",
+            description = "A file or folder, relative to the source, or the name of a durable object; by default"
+                    + " everything.")
+    private String path = "";
+
+    @Parameters(index = "2", arity = "0..1", paramLabel = "KEY", description = "The key of the object, if it has one.")
+    private @Nullable String key;
+
+    @Option(names = "--alone", description = "Restores an object without its partners in later transactions.")
+    private boolean alone;
+
+    @Option(
+            names = "--to",
+            paramLabel = "FOLDER",
+            converter = LocationArguments.Store.class,
+            description = "The destination: a new or empty folder, or for a store the URL of a database.")
+    private @Nullable String to;
+
+    @Option(names = "--replace", description = "Replaces changed files at the destination, and deletes new ones.")
+    private boolean replace;
+
+    @Option(names = "--verify", description = "Restores into a temporary folder, and reports how long it took.")
+    private boolean verify;
+
+    @Option(
+            names = "--dry-run",
+            description = "Lists what would be created, replaced and deleted, and changes nothing.")
+    private boolean dryRun;
+
+    @Mixin
+    private BackupChoice choice = new BackupChoice();
+
+    private final Map<String, Object> facts = new LinkedHashMap<>();
+    private final List<String> lines = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final List<String> changes = new ArrayList<>();
+    private final long begun = System.nanoTime();
+
+    @Override
+    public Integer call() throws IOException {
+        if (verify == (to != null)) {
+            throw new ParameterException(spec.commandLine(), "Give --to FOLDER, or --verify");
+        }
+        try (BackupRepository backups = arguments.look(target);
+                WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
+            if (to != null) {
+                restore(backups, new StorePlace(to), progress);
+            } else {
+                Scratch.with(scratch -> restore(backups, new StorePlace(scratch), progress));
+            }
+        }
+        facts.put("warnings", warnings);
+        facts.put("millis", (System.nanoTime() - begun) / 1_000_000);
+        warnings.forEach(each -> lines.add(Texts.plain(each)));
+        if (dryRun) {
+            facts.put("changes", changes);
+            changes.forEach(each -> lines.add("would " + Texts.plain(each)));
+            lines.add("Nothing has been changed.");
+        }
+        (json ? List.of(Json.of(facts)) : lines).forEach(out()::println);
+        return warnings.isEmpty() ? 0 : ExitCode.FOUND;
+    }
+
+    private void restore(BackupRepository backups, StorePlace place, WorkProgress progress) throws IOException {
+        List<Backup> all = choice.candidates(backups);
+        Backup newest = all.get(all.size() - 1);
+        PointInTime moment = choice.moment();
+        if (newest.isStore()
+                && (path.isEmpty()
+                        || key != null
+                        || !hasFiles(
+                                backups,
+                                ofWholeFolder(backups, choice.before(all).orElse(newest)),
+                                path))) {
+            restoreStore(backups, all, moment == null ? sound(backups, all) : newest, place, progress);
+        } else if (key != null || alone || (moment != null && moment.position() != Long.MAX_VALUE)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "KEY, --alone and positions are for stores, and " + Texts.plain(newest.source())
+                            + " is none. Give one PATH and a time, or select a store in it with --of");
+        } else {
+            restoreFiles(backups, ofWholeFolder(backups, sound(backups, all)), place.path(), progress);
+        }
+    }
+
+    /** A backup of a damaged store is restored only on request, and never over other data. */
+    private Backup sound(BackupRepository backups, List<Backup> all) {
+        Backup backup = choice.last(backups, all);
+        if (backup.hasDamagedStore() && !missed(backup).isEmpty() && (replace || !choice.isExplicit())) {
+            String complete = choice.before(
+                            all.stream().filter(each -> !each.hasDamagedStore()).toList())
+                    .map(each -> "" + each.number())
+                    .orElse("NUMBER");
+            throw new CannotException("The store in backup " + backup.number() + " is damaged: "
+                    + Texts.plain("" + backup.missed()) + ". Restore a complete one with --backup " + complete
+                    + ", or this one to an empty folder with --backup " + backup.number() + ".");
+        }
+        return backup;
+    }
+
+    /** Returns whether the backup of a store has other files at a path. */
+    private static boolean hasFiles(BackupRepository backups, Backup backup, String within) {
+        return backups.backups().contains(backup)
+                && backups.files(backup, within).stream()
+                        .anyMatch(each -> !each.path().isEmpty() && !StoreLayout.isOwn(each.path()));
+    }
+
+    private void restoreStore(
+            BackupRepository backups, List<Backup> all, Backup backup, StorePlace place, WorkProgress progress)
+            throws IOException {
+        StoreRestoration restoration = new StoreRestoration(
+                new StoreRestore(backups, backup.source(), arguments.keys())
+                        .replacing(replace)
+                        .alone(alone),
+                backup,
+                choice.moment(),
+                path.isEmpty() ? null : each -> CheckpointCommand.isMeant(each.toString(), path, key),
+                arguments.keys());
+        Path folder = place.pathIfAny();
+        Backup chosen = choice.before(all).orElse(all.get(0));
+        // Files at the destination are likely newer than those of an earlier backup.
+        boolean keepsOthers = path.isEmpty() && hasOtherFiles(folder);
+        Backup beside = keepsOthers || !path.isEmpty() ? chosen : ofWholeFolder(backups, chosen);
+        boolean hasOthers = path.isEmpty() && hasFiles(backups, beside, "");
+        boolean isNew = folder != null && Files.notExists(folder);
+        if (!(hasOthers && replace)) {
+            StoreRestoration.checkIsFree(folder, replace);
+        }
+        report(
+                backup,
+                dryRun
+                        ? restoration.rehearse(place, replace, progress, changes::add)
+                        : restoration.run(place, replace, progress));
+        if (restoration.isBehindTheBackups() && (path.isEmpty() || !replace)) {
+            lines.add("That is the newest backup, of " + Checkpoint.text(backup.ended()) + "; nothing later is in it.");
+        }
+        if (folder == null || choice.before(all).isEmpty()) {
+            if (hasOthers) {
+                warnings.add(
+                        "The other files of the store's folder were not restored. Restore them to a folder with --backup "
+                                + beside.number() + ".");
+            }
+        } else if (hasOthers && dryRun) {
+            backups.preview(beside, "", folder, replace, this::wouldChange);
+        } else if (hasOthers) {
+            lines.add(backups.restoreBesideStore(beside, folder, replace).files() - 1
+                    + " other files restored from backup " + beside.number() + " of "
+                    + Checkpoint.text(beside.ended()));
+            facts.put("otherFilesBackup", beside.number());
+        } else if (keepsOthers) {
+            lines.add(
+                    "Backup " + chosen.number() + " has only the store; the other files in its folder are unchanged.");
+        } else if (isNew
+                && !dryRun
+                && path.isEmpty()
+                && backups.backups().contains(beside)
+                && backups.files(beside, "").get(0).path().isEmpty()) {
+            backups.restoreBesideStore(beside, folder, false); // The owner and permissions of the folder.
+        }
+        if (choice.moment() == null || !chosen.hasDamagedStore()) {
+            warnOfMissed(chosen);
+        }
+        if (hasOthers && !beside.equals(chosen)) {
+            warnOfMissed(beside);
+        }
+    }
+
+    /** A store that was selected within the backup of a folder is restored alone. */
+    private static Backup ofWholeFolder(BackupRepository backups, Backup backup) {
+        return backup.isStore() && backups.backups().contains(backup) ? backups.lastOfWholeFolder(backup) : backup;
+    }
+
+    private static boolean hasOtherFiles(@Nullable Path folder) throws IOException {
+        if (folder == null || !Files.isDirectory(folder)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(each -> "" + each.getFileName())
+                    .anyMatch(each -> !StoreLayout.isOwn(each) && !each.equals(StoreLayout.LOST_AND_FOUND));
+        }
+    }
+
+    private void report(Backup backup, StoreRestoration.Done done) {
+        facts.put("source", backup.source());
+        facts.put("position", done.position());
+        facts.put("objects", done.objects());
+        String what = done.objects().isEmpty()
+                ? "store of " + Texts.plain(backup.source()) + " at position " + done.position()
+                : done.objects().get(0);
+        lines.add(what + (verify || dryRun ? " can be restored in " : " restored and verified in ") + elapsed());
+        done.objects().stream()
+                .skip(1)
+                .forEach(each -> lines.add(each + (dryRun ? " would go" : " went")
+                        + " back with it, to before their first transaction since"));
+        if (done.lastCall() != null) {
+            facts.put("lastCall", done.lastCall());
+            lines.add("The last restored call is of " + Checkpoint.text(done.lastCall()) + ".");
+        }
+        warnings.addAll(done.warnings());
+    }
+
+    private void restoreFiles(BackupRepository backups, Backup backup, Path folder, WorkProgress progress) {
+        facts.put("backup", RepositoryArguments.asMap(backup));
+        String which = "backup " + backup.number() + " of " + Checkpoint.text(backup.ended());
+        if (dryRun) {
+            lines.add(which);
+            backups.preview(backup, path, folder, replace, this::wouldChange);
+        } else {
+            BackupProgress done = backups.restore(backup, path, folder, replace, progress);
+            facts.put("files", done.files());
+            facts.put("bytes", done.bytes());
+            lines.add(which + ": " + done.files() + " files, " + Texts.size(done.bytes())
+                    + (verify ? " can be restored in " : " restored in ") + elapsed());
+        }
+        warnOfMissed(backup);
+    }
+
+    private void wouldChange(String verb, String file) {
+        changes.add(verb + " " + file);
+    }
+
+    private String elapsed() {
+        return WorkProgress.time(System.nanoTime() - begun);
+    }
+
+    private void warnOfMissed(Backup backup) {
+        missed(backup)
+                .forEach(each -> warnings.add(
+                        "The backup could not read all of ./" + each + "; existing files that it lacks were left."));
+    }
+
+    /** Returns the missed paths within the wanted one. */
+    private List<String> missed(Backup backup) {
+        String prefix = Stream.of(path.split("/", -1))
+                .filter(each -> !each.isEmpty() && !each.equals("."))
+                .map(each -> each + "/")
+                .collect(Collectors.joining());
+        return backup.missed().stream()
+                .filter(each -> (each + "/").startsWith(prefix))
+                .toList();
+    }
+}

@@ -1,0 +1,364 @@
+package dev.reknit.cli.command;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.exit.ExitCode;
+import dev.reknit.cli.inspect.Checkpoint;
+import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.SavedRuns;
+import dev.reknit.cli.location.StoreArguments;
+import dev.reknit.cli.process.LiveProcess;
+import dev.reknit.cli.render.RunTexts;
+import dev.reknit.cli.text.Table;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.config.Durations;
+import dev.reknit.runtime.store.StoreView;
+import dev.reknit.runtime.view.Json;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.Operations;
+import dev.reknit.workflow.internal.RunReader;
+import dev.reknit.workflow.internal.RunReader.Detail;
+import dev.reknit.workflow.internal.RunReader.Entry;
+import dev.reknit.workflow.internal.RunReader.Query;
+import dev.reknit.workflow.internal.RunReader.Report;
+import dev.reknit.workflow.internal.RunReader.Run;
+import dev.reknit.workflow.internal.RunReader.Summary;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.WorkflowsMXBean;
+import dev.reknit.workflow.internal.WorkflowsMXBean.Changes;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code reknit runs PLACE [ACTION [NAME [KEY]]]}. */
+@Command(
+        name = "runs",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Lists, shows and operates the runs of workflows. FOLDER may also be a process id.",
+            "Without a KEY, an action changes all runs that NAME, --state, --since and --key-contains select.",
+            "Changes need a process id or the URL of a shared store. Exits with 1 if it prints a blocked run."
+        })
+public final class RunsCommand implements Callable<Integer> {
+    private static final int PAGE = 1_000;
+    private static final int NAME_COLUMNS = 60;
+    private static final int REASON_COLUMNS = 160;
+
+    enum Action {
+        LIST,
+        SHOW,
+        RETRY,
+        CANCEL,
+        ABANDON,
+        DELETE,
+        PAUSE,
+        RESUME
+    }
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private StoreArguments store = new StoreArguments();
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "ACTION",
+            description = "${COMPLETION-CANDIDATES}; LIST by default. CANCEL compensates the steps; ABANDON does not.")
+    private Action action = Action.LIST;
+
+    @Parameters(index = "2", arity = "0..1", paramLabel = "NAME", description = "The workflow, such as Shop.place.")
+    private @Nullable String name;
+
+    @Parameters(index = "3", arity = "0..1", paramLabel = "KEY", description = "The key of the run.")
+    private @Nullable String key;
+
+    @Option(
+            names = "--state",
+            paramLabel = "STATE",
+            description = "Selects the runs in this state: ${COMPLETION-CANDIDATES}.")
+    private @Nullable RunState state;
+
+    @Option(
+            names = "--since",
+            paramLabel = "DURATION",
+            description = "Selects the runs whose latest record is at most this old, such as 1h.")
+    private @Nullable String since;
+
+    @Option(
+            names = "--key-contains",
+            paramLabel = "TEXT",
+            description = "Selects the runs whose key contains this text.")
+    private String keyPart = "";
+
+    @Option(names = "--store", paramLabel = "NAME", description = "The store, if the process has runs in several.")
+    private @Nullable String storeName;
+
+    @Option(names = "--json", description = "Prints a line of JSON for each run.")
+    private boolean json;
+
+    private long earliest;
+
+    @Override
+    public Integer call() throws IOException {
+        Long pid = store.pid();
+        checkArguments(pid != null);
+        earliest = parseSince();
+        if (pid != null) {
+            try (LiveProcess process = LiveProcess.of(pid)) {
+                return operate(select(pid, process.workflows()));
+            }
+        }
+        try (RunStore shared = store.place().sharedRuns(store.keys())) {
+            if (shared != null) {
+                return operate(new Operations(shared));
+            }
+        }
+        try (StoreView view = store.view()) {
+            if (action != Action.LIST && action != Action.SHOW) {
+                throw new CannotException("Only the application can change the runs in " + store.place()
+                        + ". Pass its process id instead.");
+            }
+            return Math.max(
+                    print(new SavedRuns(view, Holdings.of(view), store.place())),
+                    store.told(view, spec.commandLine().getErr()));
+        }
+    }
+
+    private void checkArguments(boolean isProcess) {
+        switch (action) {
+            case LIST -> require(key == null, "list takes no KEY; use show for one run");
+            case PAUSE, RESUME ->
+                require(name == null, word(action) + " applies to the whole store, and takes no NAME");
+            case SHOW -> require(key != null, "show needs the NAME and KEY of a run");
+            default ->
+                require(
+                        key != null || state != null,
+                        word(action) + " needs the NAME and KEY of a run, or --state to change many");
+        }
+        require(
+                (state == null && since == null && keyPart.isEmpty())
+                        || (key == null && action != Action.PAUSE && action != Action.RESUME),
+                "--state, --since and --key-contains select many runs, so they cannot be combined with a KEY, pause or resume");
+        require(name == null || !name.isEmpty(), "NAME is empty; omit it to select all workflows");
+        require(storeName == null || isProcess, "--store applies only to a process; append #NAME to a URL");
+    }
+
+    private long parseSince() {
+        if (since == null) {
+            return 0;
+        }
+        require(!since.matches("[\\d\\s]*"), "--since needs a unit, as in 30m or 1h");
+        try {
+            return System.currentTimeMillis() - Durations.parse(since, ChronoUnit.MILLIS, "--since");
+        } catch (IllegalArgumentException malformed) {
+            throw new ParameterException(
+                    spec.commandLine(), "--since " + Texts.quoted(since) + " is not a duration such as 30m or 1h.");
+        }
+    }
+
+    private Query query() {
+        return new Query(Objects.requireNonNullElse(name, ""), state, keyPart, earliest, false, false, null);
+    }
+
+    private void require(boolean condition, String message) {
+        if (!condition) {
+            throw new ParameterException(spec.commandLine(), message + ".");
+        }
+    }
+
+    private WorkflowsMXBean select(long pid, Map<String, WorkflowsMXBean> stores) {
+        if (stores.isEmpty()) {
+            throw new CannotException("Process " + pid + " serves no workflows, or has JMX disabled.");
+        }
+        WorkflowsMXBean selected = storeName == null && stores.size() == 1
+                ? stores.values().iterator().next()
+                : stores.get(Objects.requireNonNullElse(storeName, ""));
+        if (selected == null) {
+            throw new CannotException(
+                    "Select a store of process " + pid + " with --store: " + String.join(", ", stores.keySet()) + ".");
+        }
+        return selected;
+    }
+
+    private int operate(WorkflowsMXBean runs) {
+        String workflow = String.valueOf(name);
+        String run = String.valueOf(key);
+        try {
+            if (key == null && state != null && action != Action.LIST) {
+                return changeAll(runs);
+            }
+            switch (action) {
+                case LIST, SHOW -> {
+                    return print(runs);
+                }
+                case RETRY -> runs.retry(workflow, run);
+                case CANCEL -> runs.cancel(workflow, run);
+                case ABANDON -> runs.abandon(workflow, run);
+                case DELETE -> runs.delete(workflow, run);
+                case PAUSE, RESUME -> runs.setPaused(action == Action.PAUSE);
+            }
+        } catch (IllegalStateException refused) {
+            throw new CannotException(Texts.plain(String.valueOf(refused.getMessage())));
+        }
+        String subject = key == null ? "all workflows" : RunTexts.label(workflow, run);
+        spec.commandLine()
+                .getOut()
+                .println(
+                        json ? Json.of(Map.of("recorded", word(action))) : "Recorded: " + word(action) + " " + subject);
+        return 0;
+    }
+
+    private int changeAll(WorkflowsMXBean runs) {
+        Changes changes = runs.applyToAll(WorkflowsMXBean.Action.valueOf(action.name()), query());
+        String skipped = changes.skipped() == 0
+                ? ""
+                : ". Skipped " + changes.skipped() + " whose state or history does not allow it";
+        spec.commandLine()
+                .getOut()
+                .println(
+                        json
+                                ? Json.of(Map.of(
+                                        "recorded",
+                                        word(action),
+                                        "changed",
+                                        changes.changed(),
+                                        "skipped",
+                                        changes.skipped()))
+                                : "Recorded: " + word(action) + " " + changes.changed()
+                                        + (changes.changed() == 1 ? " run" : " runs") + skipped);
+        return 0;
+    }
+
+    private int print(RunReader runs) {
+        PrintWriter out = spec.commandLine().getOut();
+        boolean blocked = name == null || key == null ? list(runs, out) : show(RunTexts.report(runs, name, key), out);
+        if (runs.isPaused()) {
+            spec.commandLine().getErr().println("The store's workflows are paused. The action resume continues them.");
+        }
+        return blocked ? ExitCode.FOUND : 0;
+    }
+
+    /** Returns whether a listed run is blocked. */
+    private boolean list(RunReader runs, PrintWriter out) {
+        Table table = new Table("WORKFLOW", "KEY", ">VERSION", "STATE", "STARTED", "DETAIL");
+        boolean blocked = false;
+        Query query = query();
+        List<Summary> page = runs.search(query, PAGE);
+        if (page.isEmpty() && !json) {
+            out.println("No runs found.");
+        }
+        while (!page.isEmpty()) {
+            for (Summary each : page) {
+                Run run = each.run();
+                blocked |= run.state() == RunState.BLOCKED;
+                if (json) {
+                    out.println(Json.of(fields(each)));
+                } else {
+                    table.add(
+                            Texts.plain(run.name()),
+                            Texts.plain(run.key()),
+                            "" + run.version(),
+                            word(run.state()),
+                            time(run.created()),
+                            Texts.cut(detail(each), REASON_COLUMNS));
+                }
+            }
+            if (!json) {
+                table.print(out);
+            }
+            page = page.size() < PAGE
+                    ? List.of()
+                    : runs.search(query.following(page.get(PAGE - 1).run()), PAGE);
+        }
+        return blocked;
+    }
+
+    /** Returns the fields of the run, followed by those of its situation. */
+    private static Map<String, @Nullable Object> fields(Summary summary) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>(Json.components(summary.run()));
+        fields.putAll(Json.components(summary));
+        fields.remove("run");
+        return fields;
+    }
+
+    private static Map<String, @Nullable Object> fields(Detail record) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>(Json.components(record.entry()));
+        fields.put("message", record.message());
+        fields.put("trace", record.trace());
+        return fields;
+    }
+
+    /** Returns whether the run is blocked. */
+    private boolean show(Report report, PrintWriter out) {
+        Run run = report.summary().run();
+        if (json) {
+            Map<String, Object> all = new LinkedHashMap<>();
+            all.put("run", fields(report.summary()));
+            all.put(
+                    "records",
+                    report.records().stream().map(RunsCommand::fields).toList());
+            out.println(Json.of(all));
+        } else {
+            String detail = detail(report.summary());
+            out.println(RunTexts.label(run.name(), run.key()) + ", version " + run.version() + ", " + word(run.state())
+                    + (detail.isEmpty() ? "" : ": " + detail));
+            printRecords(report.records(), out);
+        }
+        return run.state() == RunState.BLOCKED;
+    }
+
+    /** Ends with the latest stack trace. */
+    private static void printRecords(List<Detail> records, PrintWriter out) {
+        Table table = new Table("TIME", "RECORD", ">STEP", "NAME", ">ATTEMPT", "EXCEPTION");
+        String trace = "";
+        for (Detail record : records) {
+            Entry each = record.entry();
+            String exception = each.error() + (record.message().isEmpty() ? "" : ": " + record.message());
+            table.add(
+                    time(each.time()),
+                    word(each.kind()),
+                    each.position() < 0 ? "undo " + -each.position() : count(each.position()),
+                    Texts.cut(Texts.plain(each.name()), NAME_COLUMNS),
+                    count(each.attempt()),
+                    Texts.cut(Texts.plain(exception), REASON_COLUMNS));
+            trace = record.trace().isEmpty() ? trace : record.trace();
+        }
+        table.print(out);
+        if (!trace.isEmpty()) {
+            out.println();
+            trace.lines().forEach(line -> out.println(Texts.plain(line.replace("\t", "    "))));
+        }
+    }
+
+    private static String detail(Summary summary) {
+        return Texts.plain(RunTexts.detail(summary, RunsCommand::time));
+    }
+
+    private static String count(int value) {
+        return value == 0 ? "" : Integer.toString(value);
+    }
+
+    private static String time(long millis) {
+        return Checkpoint.text(Instant.ofEpochMilli(millis));
+    }
+
+    private static String word(Object constant) {
+        return constant.toString().toLowerCase(Locale.ROOT);
+    }
+}

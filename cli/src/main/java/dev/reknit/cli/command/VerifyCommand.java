@@ -1,0 +1,144 @@
+package dev.reknit.cli.command;
+
+import dev.reknit.cli.exit.ExitCode;
+import dev.reknit.cli.inspect.Findings;
+import dev.reknit.cli.location.RepositoryArguments;
+import dev.reknit.cli.location.StoreArguments;
+import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.render.FindingsReport;
+import dev.reknit.cli.render.WorkProgress;
+import dev.reknit.cli.repair.GoodCopies;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.ReadOnlyFolder;
+import dev.reknit.runtime.store.StoreFiles;
+import dev.reknit.runtime.view.Json;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code reknit verify FOLDER}. */
+@Command(
+        name = "verify",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Checks every byte of a store, that no checkpoint is missing, and that each object can be"
+                    + " recovered. In an encrypted store, the last two checks and tamper detection need its keys.",
+            "Exits with 1 if it is damaged. Changes nothing; the store may be in use. It also verifies a"
+                    + " backup repository."
+        })
+public final class VerifyCommand implements Callable<Integer> {
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private StoreArguments arguments = new StoreArguments();
+
+    @Option(
+            names = "--from",
+            paramLabel = "TARGET",
+            description = "A repository with backups of the store: shows which files they can repair.")
+    private @Nullable BackupTarget from;
+
+    @Option(names = "--json", description = "Prints one JSON object.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws IOException {
+        StorePlace place = arguments.place();
+        BackupTarget repository = RepositoryArguments.at(place);
+        if (repository != null) {
+            return verifiedBackups(repository);
+        }
+        GoodCopies.refuseReplica(place.pathIfAny());
+        Collection<StorePlace> objects = place.objects().values();
+        int code = 0;
+        for (StorePlace each : objects.isEmpty() ? List.of(place) : objects) {
+            code = Math.max(code, verified(each));
+        }
+        return code;
+    }
+
+    /** A folder of backups has no log; each piece of each backup is read. */
+    private int verifiedBackups(BackupTarget folder) {
+        PrintWriter out = spec.commandLine().getOut();
+        try (BackupRepository backups = RepositoryArguments.look(folder, arguments.keys())) {
+            int count = backups.backups().size();
+            List<String> damage;
+            try (WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
+                damage = backups.verify(progress);
+            }
+            if (json) {
+                out.println(Json.of(Map.of("backups", count, "damaged", !damage.isEmpty(), "damage", damage)));
+            } else {
+                out.println(count == 1 ? "1 backup" : count + " backups");
+                damage.forEach(each -> out.println("DAMAGED  " + Texts.plain(each)));
+                out.println(
+                        damage.isEmpty()
+                                ? "Nothing is wrong."
+                                : "All other files can be restored. To make the next backup store the"
+                                        + " damaged data again: reknit repair " + Texts.argument(folder.toString()));
+            }
+            return damage.isEmpty() ? 0 : ExitCode.FOUND;
+        }
+    }
+
+    private int verified(StorePlace place) throws IOException {
+        PrintWriter out = spec.commandLine().getOut();
+        Findings found = found(place);
+        arguments.warnOfCluster(place);
+        for (int i = 1; i < StoreArguments.LOOKS && found.isDamaged(); i++) {
+            Findings again = found(place);
+            i = again.damage().equals(found.damage()) ? StoreArguments.LOOKS : i;
+            found = again;
+        }
+        Map<String, Long> mendable = from == null || !found.isDamaged() ? Map.of() : mendable(place, from, found);
+        if (json) {
+            Map<String, Object> map = FindingsReport.asMap(found);
+            if (from != null) {
+                map.put("mendable", mendable);
+            }
+            out.println(Json.of(map));
+        } else {
+            FindingsReport.print(found, place, out);
+            mendable.forEach((file, backup) -> out.println(file + " is intact in backup " + backup));
+            if (from != null && found.isDamaged()) {
+                out.println(
+                        mendable.isEmpty()
+                                ? "The backups can repair none of it."
+                                : "To restore these files: reknit repair " + Texts.argument(place.toString())
+                                        + " --from " + Texts.argument(from.toString()));
+            }
+        }
+        return found.isDamaged() ? ExitCode.FOUND : 0;
+    }
+
+    private Map<String, Long> mendable(StorePlace place, BackupTarget target, Findings found) throws IOException {
+        Path path = place.pathIfAny();
+        try (Folder folder = path == null ? place.look() : new ReadOnlyFolder(path.toRealPath());
+                BackupRepository backups = RepositoryArguments.look(target, arguments.keys())) {
+            return GoodCopies.in(backups, folder, found, false);
+        }
+    }
+
+    private Findings found(StorePlace place) throws IOException {
+        try (Folder folder = place.look();
+                WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
+            // Its bytes, then its objects.
+            return Findings.of(progress.of(folder, 2 * StoreFiles.bytes(folder)), arguments.keys());
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package dev.reknit.cli.console;
+
+import dev.reknit.cli.location.LocationArguments;
+import dev.reknit.cli.location.RepositoryArguments;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.backup.Backup;
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.store.KeyProvider;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Lists backup repositories in the background. Thread-safe. */
+final class ConsoleBackups implements AutoCloseable {
+    private static final Duration LOCAL_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration REMOTE_INTERVAL = Duration.ofMinutes(1);
+    private static final int MAX_LISTED = 200;
+
+    private final @Nullable KeyProvider keys;
+    private final Map<String, ConsolePoller<Listing>> repositories = new ConcurrentHashMap<>();
+
+    /** The backups of a repository, newest first. */
+    private record Listing(List<Backup> backups, Map<Long, String> unreadable) {
+        /** Returns the newest complete backup of each source. */
+        Map<String, Optional<Backup>> lastGood() {
+            return backups.stream()
+                    .collect(Collectors.groupingBy(
+                            Backup::source,
+                            TreeMap::new,
+                            Collectors.filtering(
+                                    each -> each.missed().isEmpty(), Collectors.reducing((newer, older) -> newer))));
+        }
+    }
+
+    ConsoleBackups(@Nullable KeyProvider keys, @Nullable BackupTarget given) {
+        this.keys = keys;
+        if (given != null) {
+            watch(given);
+        }
+    }
+
+    private void watch(BackupTarget target) {
+        Duration interval = target.path() == null ? REMOTE_INTERVAL : LOCAL_INTERVAL;
+        repositories.computeIfAbsent(target.absolute(), any -> new ConsolePoller<>(interval, () -> list(target)));
+    }
+
+    /** Watches an application's folders. Remote repositories need credentials, which only the user can supply. */
+    void watch(ConsoleReading reading) {
+        for (String each : reading.backupTargets().values()) {
+            if (!each.contains("://")) {
+                watch(LocationArguments.target(each));
+            }
+        }
+    }
+
+    private Listing list(BackupTarget target) {
+        try (BackupRepository repository = RepositoryArguments.look(target, keys)) {
+            return new Listing(
+                    repository.details().stream()
+                            .filter(each -> !each.isNested())
+                            .map(BackupRepository.Details::backup)
+                            .sorted(Comparator.comparingLong(Backup::number).reversed())
+                            .toList(),
+                    repository.unreadable());
+        }
+    }
+
+    void report(ConsoleProblems to) {
+        repositories.forEach((target, poller) -> {
+            String failure = poller.failure();
+            Listing listing = poller.value();
+            if (failure != null) {
+                to.warning("backups", "The backups in " + target + " cannot be listed", failure);
+            } else if (listing != null) {
+                String verify = "reknit verify " + Texts.argument(target);
+                listing.unreadable.forEach(
+                        (number, reason) -> to.error("backups", "Backup " + number + " is unreadable", reason, verify));
+                listing.lastGood()
+                        .forEach((source, last) -> last.ifPresentOrElse(
+                                good -> to.backupAge(source, age(good)),
+                                () -> to.warning("backups", "No backup of " + source + " is complete", "")));
+            }
+        });
+    }
+
+    private static Duration age(Backup backup) {
+        return Duration.between(backup.ended(), Instant.now());
+    }
+
+    ConsoleJson page(ConsoleReading reading) {
+        List<ConsoleJson> schedules = new ArrayList<>();
+        reading.gauge("ft.backup.age")
+                .forEach((store, seconds) -> schedules.add(new ConsoleJson()
+                        .with("store", store)
+                        .with("target", reading.backupTargets().get(store))
+                        .with("ageSeconds", seconds)
+                        .with("written", reading.backupRuns(store, "written"))
+                        .with("failed", reading.backupRuns(store, "failed"))
+                        .with("failure", reading.backupFailure(store))));
+        List<ConsoleJson> listed = new ArrayList<>();
+        new TreeMap<>(repositories)
+                .forEach((target, poller) -> listed.add(
+                        repository(poller.value()).with("target", target).with("failure", poller.failure())));
+        return new ConsoleJson()
+                .verbatim("schedules", schedules)
+                .verbatim("repositories", listed)
+                .with("oldSeconds", ConsoleProblems.OLD_BACKUP.toSeconds())
+                .with("lagNanos", reading.gauge("ft.store.ship.lag"))
+                .with("behind", reading.gauge("ft.store.ship.behind"));
+    }
+
+    private static ConsoleJson repository(@Nullable Listing listing) {
+        if (listing == null) {
+            return new ConsoleJson();
+        }
+        Map<String, @Nullable Long> ages = new TreeMap<>();
+        listing.lastGood()
+                .forEach((source, last) ->
+                        ages.put(source, last.map(each -> age(each).toSeconds()).orElse(null)));
+        return new ConsoleJson()
+                .with("ageSeconds", ages)
+                .with("unreadable", listing.unreadable)
+                .with("count", listing.backups.size())
+                .with(
+                        "backups",
+                        listing.backups.stream()
+                                .limit(MAX_LISTED)
+                                .map(RepositoryArguments::asMap)
+                                .toList());
+    }
+
+    @Override
+    public void close() {
+        repositories.values().forEach(ConsolePoller::close);
+    }
+}

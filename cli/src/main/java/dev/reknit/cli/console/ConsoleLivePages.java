@@ -1,0 +1,121 @@
+package dev.reknit.cli.console;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.console.Endpoint;
+import dev.reknit.runtime.reliability.Lifetimes;
+import dev.reknit.runtime.reliability.ReliabilityReport;
+import dev.reknit.runtime.store.MemberStatus;
+import dev.reknit.runtime.view.BreakerView;
+import dev.reknit.runtime.view.GuardedView;
+import dev.reknit.runtime.view.PolicyView;
+import dev.reknit.runtime.view.PoolView;
+import dev.reknit.runtime.view.ProgramView;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The data of the pages about a running application. */
+record ConsoleLivePages(ConsoleProgram program) {
+    private static final int MAX_EVENTS = 100;
+    private static final int MAX_BREAKERS = 1_000;
+
+    Map<String, Endpoint> endpoints() {
+        return Map.of(
+                "rates", query -> program.rates().history(query.text("method")),
+                "events", query -> events(query.text("filter")),
+                "methods", query -> methods(),
+                "method", query -> method(query.text("id")),
+                "pools", query -> pools(),
+                "cluster", query -> clusters());
+    }
+
+    private List<String> events(String filter) {
+        List<String> words = List.of(filter.toLowerCase(Locale.ROOT).split(" "));
+        return program.events()
+                .filter(line -> words.stream().allMatch(line.toLowerCase(Locale.ROOT)::contains))
+                .limit(MAX_EVENTS)
+                .toList();
+    }
+
+    private ConsoleJson methods() {
+        ProgramView view = program.reading().view();
+        List<ConsoleJson> breakers = view.breakers().stream()
+                .sorted(Comparator.comparing(each -> each.state().equals("CLOSED")))
+                .limit(MAX_BREAKERS)
+                .map(each -> new ConsoleJson().with("view", each).verbatim("command", breakerCommand(program, each)))
+                .toList();
+        return new ConsoleJson()
+                .verbatim("methods", view.methods().stream().map(this::summary).toList())
+                .verbatim("breakers", breakers)
+                .with("omittedBreakers", view.breakers().size() - breakers.size())
+                .with("bulkheads", view.bulkheads())
+                .with("rateLimits", view.rateLimits())
+                .with("atomics", view.atomics());
+    }
+
+    private ConsoleJson summary(GuardedView method) {
+        return new ConsoleJson()
+                .verbatim("id", ConsoleRates.id(method))
+                .with("name", name(method))
+                .with(
+                        "policies",
+                        method.policies().stream().map(PolicyView::name).toList())
+                .with("rates", program.rates().recent(ConsoleRates.id(method)));
+    }
+
+    static String name(GuardedView method) {
+        return method.type().substring(method.type().lastIndexOf('.') + 1) + "." + method.method();
+    }
+
+    /** Returns the command that opens a closed breaker, or resets another; null for a breaker of a key. */
+    static @Nullable String breakerCommand(ConsoleProgram program, BreakerView breaker) {
+        return program.reading().operable().contains(breaker.name())
+                ? "reknit breaker " + program.pid() + " " + Texts.argument(breaker.name())
+                        + (breaker.state().equals("CLOSED") ? " open" : " reset")
+                : null;
+    }
+
+    private ConsoleJson method(String id) {
+        GuardedView method = program.reading().view().methods().stream()
+                .filter(each -> ConsoleRates.id(each).equals(id))
+                .findFirst()
+                .orElseThrow(() -> new CannotException("There is no guarded method " + id + "."));
+        // Overloads share their observations, under the tag of their meters.
+        Predicate<String> isOwn = subject ->
+                method.numbers().keySet().stream().anyMatch(each -> each.contains("{method=\"" + subject + "\""));
+        return summary(method).with("view", method).with("reliability", reliability(isOwn));
+    }
+
+    private ConsoleJson pools() {
+        List<PoolView> pools =
+                program.reading().view().pools().stream().distinct().toList();
+        Set<String> fields = program.reading().lifetimes().stream()
+                .filter(each -> each.members() > 0)
+                .map(Lifetimes::subject)
+                .collect(Collectors.toSet());
+        return new ConsoleJson()
+                .with("pools", pools)
+                .with("reliability", reliability(subject -> fields.contains(subject.split("/", 2)[0])));
+    }
+
+    private Map<String, Object> reliability(Predicate<String> subjects) {
+        List<Lifetimes> selected = program.reading().lifetimes().stream()
+                .filter(each -> subjects.test(each.subject()))
+                .toList();
+        return new ReliabilityReport(selected, 0.9, 24).values();
+    }
+
+    private ConsoleJson clusters() {
+        Map<String, List<MemberStatus>> members = program.clusters().value();
+        return new ConsoleJson()
+                .with("pid", program.pid())
+                .with("clusters", members)
+                .with("failure", program.clusters().failure());
+    }
+}

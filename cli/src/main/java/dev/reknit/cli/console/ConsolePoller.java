@@ -1,0 +1,79 @@
+package dev.reknit.cli.console;
+
+import dev.reknit.cli.exit.FailureText;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/** Repeats a reading on its own thread, so that a frozen process or a slow disk blocks no page. Thread-safe. */
+final class ConsolePoller<T> implements AutoCloseable {
+    /** A pause is at least so many times as long as a reading, which limits the load on the source. */
+    private static final int IDLE_FACTOR = 3;
+
+    private final Thread thread;
+    private volatile @Nullable T value;
+    private volatile @Nullable String failure;
+    private volatile @Nullable Long busySince;
+    private volatile boolean closed;
+
+    /** Starts reading; without an interval, only once. */
+    ConsolePoller(@Nullable Duration interval, Callable<T> reading) {
+        thread = new Thread(() -> run(interval, reading), "reknit-console-poller");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void run(@Nullable Duration interval, Callable<T> reading) {
+        long previous = 0;
+        while (!closed) {
+            long began = System.nanoTime();
+            busySince = began;
+            read(reading);
+            busySince = null;
+            if (interval == null) {
+                return;
+            }
+            // One slow reading is a pause of the source rather than the cost of reading it.
+            long took = System.nanoTime() - began;
+            LockSupport.parkNanos(Math.max(interval.toNanos(), IDLE_FACTOR * Math.min(took, previous)));
+            previous = took;
+        }
+    }
+
+    private void read(Callable<T> reading) {
+        try {
+            value = reading.call();
+            failure = null;
+        } catch (Exception e) {
+            failure = FailureText.of(e, false);
+        } catch (VirtualMachineError e) {
+            failure = e + ". Give the console more memory with JAVA_OPTS.";
+        }
+    }
+
+    /** Returns the result of the last successful reading; null before the first. */
+    @Nullable
+    T value() {
+        return value;
+    }
+
+    /** Returns why the last reading failed; null if it did not. */
+    @Nullable
+    String failure() {
+        return failure;
+    }
+
+    /** Returns how long the current reading has taken; 0 between readings. */
+    long busySeconds() {
+        Long since = busySince;
+        return since == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - since);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,217 @@
+package dev.reknit.cli.console;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.process.LiveProcess;
+import dev.reknit.console.Query;
+import dev.reknit.console.Secrets;
+import dev.reknit.runtime.internal.Locations;
+import dev.reknit.runtime.jmx.ReknitMXBean;
+import dev.reknit.runtime.store.ClusterMXBean;
+import dev.reknit.runtime.store.MemberStatus;
+import dev.reknit.workflow.internal.RunReader;
+import java.io.IOException;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.management.JMException;
+import org.jspecify.annotations.Nullable;
+
+/** Watches a running application, and keeps its last readings after it has ended. Thread-safe. */
+public final class ConsoleProgram implements AutoCloseable {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final int UNRESPONSIVE_SECONDS = 5;
+    private static final int MAX_EVENTS = 1_000;
+
+    private final long pid;
+    private final Optional<ProcessHandle> handle;
+    private final LiveProcess process;
+    private final Map<String, String> properties;
+    private final ConsoleRates rates = new ConsoleRates();
+    private final Deque<String> events = new ConcurrentLinkedDeque<>();
+    private final Thread onExit = new Thread(this::detach);
+    private final ConsolePoller<ConsoleReading> readings;
+    private final ConsolePoller<Map<String, List<MemberStatus>>> clusters;
+    private final ConsolePoller<Map<String, List<RunProblems.Problem>>> runProblems;
+    private volatile Map<String, ? extends RunReader> workflows = Map.of();
+    private volatile @Nullable Instant readAt;
+    private long lastEvent;
+    private boolean enabledCounting;
+    private boolean detached;
+
+    public ConsoleProgram(long pid) throws IOException {
+        this.pid = pid;
+        handle = ProcessHandle.of(pid);
+        process = LiveProcess.of(pid);
+        properties = process.systemProperties();
+        readings = new ConsolePoller<>(INTERVAL, () -> remotely(this::read));
+        clusters = new ConsolePoller<>(INTERVAL, () -> remotely(this::readClusters));
+        runProblems = new ConsolePoller<>(INTERVAL, () -> remotely(this::readRunProblems));
+        Runtime.getRuntime().addShutdownHook(onExit);
+    }
+
+    private <T> T remotely(Callable<T> reading) throws Exception {
+        if (hasEnded()) { // Its port may belong to another process by now.
+            throw new CannotException("The process has ended.");
+        }
+        try {
+            return reading.call();
+        } catch (UndeclaredThrowableException failure) {
+            throw new CannotException(
+                    failure.getCause() instanceof JMException
+                            ? "It runs an older Reknit than the console needs. Use: reknit status " + pid
+                            : "The connection failed: " + failure.getCause());
+        }
+    }
+
+    private ConsoleReading read() throws IOException {
+        ReknitMXBean runtime = process.proxies("Runtime", ReknitMXBean.class).values().stream()
+                .findFirst()
+                .orElseThrow(() -> new CannotException("It publishes no data yet. Reknit starts to once a store is"
+                        + " open or a method needs its policies, unless -Dreknit/jmx/enabled=false is set."));
+        ConsoleReading reading = ConsoleReading.of(process, runtime);
+        Instant now = Instant.now();
+        rates.add(now.toEpochMilli(), reading.view().methods());
+        countSuccesses();
+        String[] lines = runtime.eventsAfter(lastEvent);
+        lastEvent = Long.parseLong(lines[0]);
+        Stream.of(lines).skip(1).map(Secrets::mask).forEach(events::addFirst);
+        for (int size = events.size(); size > MAX_EVENTS; size--) {
+            events.removeLast();
+        }
+        readAt = now;
+        return reading;
+    }
+
+    /** Repeated with each reading, because another command that ends may disable it. */
+    private synchronized void countSuccesses() throws IOException {
+        enabledCounting |= !detached && process.countSuccesses(true);
+    }
+
+    private Map<String, List<MemberStatus>> readClusters() throws IOException {
+        Map<String, List<MemberStatus>> members = new TreeMap<>();
+        process.proxies("Cluster", ClusterMXBean.class).forEach((store, bean) -> members.put(store, bean.getMembers()));
+        return members;
+    }
+
+    private Map<String, List<RunProblems.Problem>> readRunProblems() throws IOException {
+        workflows = process.workflows();
+        Map<String, List<RunProblems.Problem>> problems = new TreeMap<>();
+        workflows.forEach((store, runs) -> problems.put(store, RunProblems.of(runs, store)));
+        return problems;
+    }
+
+    /** Returns the problems of each store that has workflows. */
+    Map<String, List<RunProblems.Problem>> runProblems() {
+        return Objects.requireNonNullElse(runProblems.value(), Map.of());
+    }
+
+    /** Returns why the runs cannot be read; null if they can. */
+    @Nullable
+    String runsFailure() {
+        return runProblems.failure();
+    }
+
+    /** Answers a request of the workflow page, unless the process is known not to respond. */
+    ConsoleJson runs(Query query) {
+        String outage = outage();
+        RunReader runs = workflows.get(query.text("store"));
+        if (outage != null || runs == null) {
+            throw new CannotException(Objects.requireNonNullElse(outage, "The store has no workflows."));
+        }
+        return ConsoleRuns.page(runs, query);
+    }
+
+    long pid() {
+        return pid;
+    }
+
+    /** Returns the simple name of the main class or jar. Arguments may hold secrets. */
+    String name() {
+        String main = properties.getOrDefault("sun.java.command", "").split(" ", 2)[0];
+        return main.replaceFirst(main.endsWith(".jar") ? ".*[/\\\\]" : ".*[./\\\\]", "");
+    }
+
+    Path workingDirectory() {
+        return Locations.path(properties.getOrDefault("user.dir", "."));
+    }
+
+    boolean hasEnded() {
+        return handle.isPresent() && !handle.get().isAlive();
+    }
+
+    /** Returns why the readings are not current; null if they are. */
+    @Nullable
+    String outage() {
+        String failure = readings.failure();
+        if (hasEnded()) {
+            return "Process " + pid + " has ended.";
+        } else if (readings.busySeconds() >= UNRESPONSIVE_SECONDS) {
+            return "Process " + pid + " does not respond. It may be paused or overloaded.";
+        }
+        return failure == null ? null : "Process " + pid + " cannot be read. " + failure;
+    }
+
+    /** Returns the time of the last reading; null before the first. */
+    @Nullable
+    Instant readAt() {
+        return readings.value() == null ? null : readAt;
+    }
+
+    ConsoleReading reading() {
+        return Objects.requireNonNullElse(readings.value(), ConsoleReading.EMPTY);
+    }
+
+    ConsolePoller<Map<String, List<MemberStatus>>> clusters() {
+        return clusters;
+    }
+
+    ConsoleRates rates() {
+        return rates;
+    }
+
+    /** Returns the masked lines of the latest events, newest first. */
+    Stream<String> events() {
+        return events.stream();
+    }
+
+    @Override
+    public void close() {
+        Runtime.getRuntime().removeShutdownHook(onExit);
+        detach();
+    }
+
+    /** A frozen application must not keep the console from exiting. */
+    private void detach() {
+        readings.close();
+        clusters.close();
+        runProblems.close();
+        if (!hasEnded()) {
+            CompletableFuture.runAsync(this::disconnect)
+                    .completeOnTimeout(null, UNRESPONSIVE_SECONDS, TimeUnit.SECONDS)
+                    .join();
+        }
+    }
+
+    private synchronized void disconnect() {
+        detached = true;
+        try (process) {
+            if (enabledCounting) {
+                process.countSuccesses(false);
+            }
+        } catch (IOException ended) {
+            // There is nothing left to restore.
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package dev.reknit.cli.console;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.exit.FailureText;
+import dev.reknit.cli.location.StorePlace;
+import dev.reknit.console.Endpoint;
+import dev.reknit.console.Query;
+import dev.reknit.console.RequestException;
+import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.store.KeyProvider;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * Connects the console's pages to an application or a store. Requests select stores by name; they never supply a path
+ * or an address. Thread-safe.
+ */
+public final class ConsoleSession implements AutoCloseable {
+    private static final int MAX_PROBLEMS = 200;
+
+    private final @Nullable ConsoleProgram program;
+    private final @Nullable KeyProvider keys;
+    private final String title;
+    private final ConsoleBackups backups;
+    private final Map<String, ConsoleStore> stores = new ConcurrentHashMap<>();
+
+    public ConsoleSession(ConsoleProgram program, @Nullable KeyProvider keys, @Nullable BackupTarget repository) {
+        this.program = program;
+        this.keys = keys;
+        title = program.name();
+        backups = new ConsoleBackups(keys, repository);
+    }
+
+    public ConsoleSession(StorePlace place, @Nullable KeyProvider keys, @Nullable BackupTarget repository)
+            throws IOException {
+        this.program = null;
+        this.keys = keys;
+        if (place.objects().isEmpty() && !place.hasSharedRuns(keys)) {
+            place.look().close(); // Fails before the server starts if there is no store.
+        }
+        title = place.toString();
+        backups = new ConsoleBackups(keys, repository);
+        ConsoleStore store = new ConsoleStore(place, keys);
+        store.verify();
+        store.watchRuns();
+        stores.put("", store);
+    }
+
+    public Map<String, Endpoint> endpoints() {
+        Map<String, Endpoint> endpoints = new HashMap<>();
+        if (program != null) {
+            endpoints.putAll(new ConsoleLivePages(program).endpoints());
+        }
+        endpoints.put("status", query -> status());
+        endpoints.put("backups", query -> backups.page(reading()));
+        endpoints.put("objects", query -> store(query).objects(query));
+        endpoints.put(
+                "runs",
+                query -> program == null || program.hasEnded() ? store(query).runs(query) : program.runs(query));
+        endpoints.put("history", query -> store(query).object(query, ConsoleObject::history));
+        endpoints.put("state", query -> store(query).object(query, ConsoleObject::state));
+        endpoints.put("difference", query -> store(query).object(query, ConsoleObject::difference));
+        endpoints.replaceAll((path, endpoint) -> query -> {
+            try {
+                return endpoint.get(query);
+            } catch (TypeConversionException | RequestException invalid) {
+                throw new RequestException(String.valueOf(invalid.getMessage()));
+            } catch (RuntimeException failure) {
+                throw new RequestException(FailureText.of(failure, false));
+            }
+        });
+        return endpoints;
+    }
+
+    private ConsoleReading reading() {
+        return program == null ? ConsoleReading.EMPTY : program.reading();
+    }
+
+    private ConsoleJson status() {
+        ConsoleJson status = new ConsoleJson()
+                .with("title", title)
+                .verbatim(
+                        "workflowStores",
+                        program == null ? List.of() : program.runProblems().keySet())
+                .with("stores", reading().view().stores());
+        ConsoleProblems problems = new ConsoleProblems();
+        stores.values().forEach(each -> each.report(problems));
+        if (program == null) {
+            status.with("verification", Objects.requireNonNull(stores.get("")).verification());
+        } else {
+            status.with("pid", program.pid()).with("outage", program.outage()).with("readAt", program.readAt());
+            problems.add(program);
+            backups.watch(reading());
+        }
+        backups.report(problems);
+        List<ConsoleJson> all = problems.all();
+        return status.with("problemCount", all.size())
+                .verbatim("problems", all.stream().limit(MAX_PROBLEMS).toList());
+    }
+
+    private ConsoleStore store(Query query) {
+        return stores.computeIfAbsent(query.text("store"), name -> new ConsoleStore(locate(name), keys));
+    }
+
+    private StorePlace locate(String name) {
+        String where = reading().view().stores().stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new CannotException("There is no store " + name + "."))
+                .where();
+        Path folder = where.contains("jdbc:")
+                ? null
+                : Objects.requireNonNull(program).workingDirectory().resolve(where);
+        if (folder == null || !Files.isDirectory(folder)) {
+            throw new CannotException("Store " + name + " is in " + where + ", which is not a folder on this machine."
+                    + " For a database, run reknit console with its URL and credentials.");
+        }
+        return new StorePlace(folder);
+    }
+
+    @Override
+    public void close() {
+        backups.close();
+        stores.values().forEach(ConsoleStore::close);
+        if (program != null) {
+            program.close();
+        }
+    }
+}

@@ -1,0 +1,305 @@
+package dev.reknit.cli.console;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.inspect.Checkpoint;
+import dev.reknit.cli.inspect.Findings;
+import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.SavedRuns;
+import dev.reknit.cli.inspect.StoredObject;
+import dev.reknit.cli.location.ClusterFiles;
+import dev.reknit.cli.location.StoreArguments;
+import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.render.FindingsReport;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.console.Query;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.StoreCorruptException;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreView;
+import dev.reknit.workflow.internal.Operations;
+import dev.reknit.workflow.internal.RunStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store that the console browses. Its index is kept between requests, until a page asks for a newer one or the
+ * application deletes a file that it needs. Requests take turns, which bounds the memory in use.
+ */
+final class ConsoleStore implements AutoCloseable {
+    private static final int PAGE = 50;
+    private static final int MAX_FINDINGS = 5;
+    private static final Duration RUNS_INTERVAL = Duration.ofSeconds(5);
+
+    private final StorePlace place;
+    private final @Nullable KeyProvider keys;
+    private volatile @Nullable ConsolePoller<Verdict> verification;
+    private volatile @Nullable ConsolePoller<List<RunProblems.Problem>> runProblems;
+    private volatile @Nullable String encounteredDamage;
+    private long generation = -1;
+
+    /** Empty unless processes share the store, in which case each object has its own journal. */
+    private final NavigableMap<Identity, StorePlace> shared = new TreeMap<>(Identity.ORDER);
+
+    private @Nullable Folder files;
+    private @Nullable Index index;
+    private @Nullable ConsoleObject selected;
+
+    private record Index(StorePlace place, StoreView view, Holdings holdings, List<String> names) {}
+
+    private record Verdict(String summary, List<String> damage) {}
+
+    ConsoleStore(StorePlace place, @Nullable KeyProvider keys) {
+        this.place = place;
+        this.keys = keys;
+    }
+
+    /** Starts the checks of {@code reknit verify} in the background. */
+    void verify() {
+        verification = new ConsolePoller<>(null, () -> {
+            Collection<StorePlace> objects = place.objects().values();
+            List<String> damage = new ArrayList<>();
+            String summary = objects.size() + " objects";
+            for (StorePlace each : objects.isEmpty() && !place.hasSharedRuns(keys) ? List.of(place) : objects) {
+                Findings found = confirmedFindings(each);
+                if (found.unknown() != null && !found.isDamaged()) {
+                    throw new CannotException(found.unknown());
+                }
+                found.damage().stream().limit(MAX_FINDINGS - damage.size()).forEach(damage::add);
+                summary = objects.isEmpty() ? FindingsReport.summary(found.verification()) : summary;
+            }
+            return new Verdict("Checked when the console started: " + summary + ".", damage);
+        });
+    }
+
+    /** Looks for runs that need attention: repeatedly in a shared store, and once where that takes reading a journal. */
+    void watchRuns() {
+        boolean hasRows = place.hasSharedRuns(keys);
+        runProblems = new ConsolePoller<>(
+                hasRows ? RUNS_INTERVAL : null, hasRows ? this::problemsOfRows : this::problemsOfSavedRuns);
+    }
+
+    private List<RunProblems.Problem> problemsOfRows() {
+        try (RunStore rows = place.sharedRuns(keys)) {
+            return rows == null ? List.of() : RunProblems.of(new Operations(rows), "");
+        }
+    }
+
+    private List<RunProblems.Problem> problemsOfSavedRuns() throws IOException {
+        if (!place.objects().isEmpty()) {
+            return List.of();
+        }
+        try (Folder folder = place.look()) {
+            StoreView view = StoreArguments.view(folder, keys);
+            return RunProblems.of(new SavedRuns(view, Holdings.of(view), place), "");
+        }
+    }
+
+    /** A write in progress can look like damage, but not twice in the same way. */
+    private Findings confirmedFindings(StorePlace part) throws IOException {
+        List<String> previous = List.of();
+        for (int attempt = 1; ; attempt++) {
+            try (Folder folder = part.look()) {
+                Findings found = Findings.of(folder, keys);
+                if (!found.isDamaged() || found.damage().equals(previous) || attempt == StoreArguments.LOOKS) {
+                    return found;
+                }
+                previous = found.damage();
+            }
+        }
+    }
+
+    /** Returns the result of the verification; null until it has ended. */
+    @Nullable
+    String verification() {
+        ConsolePoller<Verdict> poller = Objects.requireNonNull(verification);
+        Verdict verdict = poller.value();
+        ConsolePoller<?> runs = runProblems;
+        if (runs != null && runs.value() == null && runs.failure() == null) {
+            return null;
+        }
+        return verdict == null ? poller.failure() : verdict.summary;
+    }
+
+    void report(ConsoleProblems to) {
+        String command = "reknit verify " + Texts.argument(place.forCommand());
+        ConsolePoller<Verdict> poller = verification;
+        Verdict verdict = poller == null ? null : poller.value();
+        String failure = poller == null ? null : poller.failure();
+        String damage =
+                verdict == null || verdict.damage.isEmpty() ? encounteredDamage : String.join("; ", verdict.damage);
+        if (damage != null) {
+            to.error("objects", "The store in " + place + " is damaged", damage, command);
+        } else if (failure != null) {
+            to.error("objects", "The store cannot be verified", failure, command);
+        }
+        ConsolePoller<List<RunProblems.Problem>> runs = runProblems;
+        if (runs != null) {
+            to.addRuns(Objects.requireNonNullElse(runs.value(), List.of()));
+            String unreadable = runs.failure();
+            if (unreadable != null && verdict != null && damage == null) {
+                to.warning("workflows", "The runs cannot be read", unreadable);
+            }
+        }
+        String outdated = ClusterFiles.warning(place.pathIfAny());
+        if (outdated != null) {
+            to.warning("objects", "The store is out of date", outdated);
+        }
+    }
+
+    /** Returns the page of objects that starts at {@code fromName} and {@code fromKey}. */
+    ConsoleJson objects(Query query) {
+        Identity start = new Identity(query.text("fromName"), query.optional("fromKey"));
+        return read(query, () -> {
+            List<String> names = shared.isEmpty()
+                    ? index(place).names
+                    : shared.keySet().stream().map(Identity::name).distinct().toList();
+            List<StoredObject> found = new ArrayList<>();
+            String prefix = query.text("prefix");
+            for (String name : names) {
+                if (found.size() <= PAGE && (query.text("type").isEmpty() || name.equals(query.text("type")))) {
+                    Identity first = new Identity(name, prefix.isEmpty() ? null : prefix);
+                    from(Collections.max(List.of(first, start), Identity.ORDER))
+                            .takeWhile(each -> each.name().equals(name)
+                                    && Objects.toString(each.key(), "").startsWith(prefix))
+                            .limit(PAGE + 1 - found.size())
+                            .forEach(found::add);
+                }
+            }
+            return new ConsoleJson()
+                    .verbatim("names", names)
+                    .with("damage", index == null ? null : index.holdings.damage())
+                    .verbatim(
+                            "objects",
+                            found.stream().limit(PAGE).map(ConsoleStore::row).toList())
+                    .verbatim("next", found.size() > PAGE ? found.get(PAGE).identity() : null);
+        });
+    }
+
+    private Stream<StoredObject> from(Identity first) {
+        return shared.isEmpty()
+                ? index(place).holdings.from(first)
+                : shared.tailMap(first).keySet().stream()
+                        .map(each -> new StoredObject(each.name(), each.key(), List.of(), null, null));
+    }
+
+    private static ConsoleJson row(StoredObject object) {
+        List<Checkpoint> all = object.checkpoints();
+        Instant packed = object.packed() == null
+                ? null
+                : Instant.ofEpochMilli(object.packed().millis());
+        return new ConsoleJson()
+                .verbatim("name", object.name())
+                .verbatim("key", object.key())
+                .with(
+                        "saved",
+                        all.isEmpty()
+                                ? packed
+                                : all.get(all.size() - 1).snapshot().created())
+                .with("calls", object.logged() == null ? null : object.logged().entries());
+    }
+
+    /** Answers a request about the object that {@code name} and {@code key} identify. */
+    ConsoleJson object(Query query, BiFunction<ConsoleObject, Query, ConsoleJson> answer) {
+        Identity identity = new Identity(query.text("name"), query.optional("key"));
+        return read(query, () -> {
+            if (selected == null || !selected.identity().equals(identity)) {
+                Index current = index(shared.getOrDefault(identity, place));
+                selected = new ConsoleObject(current.view, current.holdings, current.holdings.object(identity));
+            }
+            return answer.apply(selected, query).verbatim("place", place.forCommand());
+        });
+    }
+
+    /** Answers a request of the workflow page. */
+    ConsoleJson runs(Query query) {
+        try (RunStore rows = place.sharedRuns(keys)) {
+            if (rows != null) {
+                return ConsoleRuns.page(new Operations(rows), query).verbatim("url", place.forCommand());
+            }
+        }
+        return read(
+                query,
+                () -> shared.isEmpty()
+                        ? ConsoleRuns.page(new SavedRuns(index(place).view, index(place).holdings, place), query)
+                        : new ConsoleJson().with("runs", List.of()).with("counts", List.of()));
+    }
+
+    private synchronized ConsoleJson read(Query query, Supplier<ConsoleJson> reader) {
+        long wanted = query.number("generation", 0);
+        if (wanted != generation) {
+            dropIndex();
+            shared.clear();
+            shared.putAll(place.objects());
+            generation = wanted;
+        }
+        try {
+            return reader.get();
+        } catch (StoreException | UncheckedIOException stale) {
+            dropIndex();
+        }
+        try {
+            return reader.get();
+        } catch (StoreCorruptException damaged) {
+            encounteredDamage = damaged.getMessage();
+            throw damaged;
+        }
+    }
+
+    private Index index(StorePlace part) {
+        if (index == null || !index.place.equals(part)) {
+            dropIndex();
+            Folder folder = part.look();
+            files = folder;
+            StoreView view = StoreArguments.view(folder, keys);
+            encounteredDamage = StoreArguments.isDamaged(view)
+                    ? "The journal is damaged after position " + view.durable() + ". Later commits are not shown."
+                    : null;
+            Holdings holdings = Holdings.of(view);
+            index = new Index(
+                    part,
+                    view,
+                    holdings,
+                    holdings.names().stream()
+                            .filter(each -> !each.equals(SavedRuns.SHARDS))
+                            .sorted()
+                            .toList());
+        }
+        return index;
+    }
+
+    private void dropIndex() {
+        try (Folder open = files) {
+            files = null;
+            index = null;
+            selected = null;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        if (verification != null) {
+            verification.close();
+        }
+        if (runProblems != null) {
+            runProblems.close();
+        }
+        dropIndex();
+    }
+}

@@ -1,0 +1,91 @@
+package dev.reknit.cli.console;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.state.State;
+import dev.reknit.cli.state.StatePaths;
+import dev.reknit.console.Secrets;
+import dev.reknit.runtime.encoding.StateNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Presents a state one level at a time, with its secrets masked. */
+final class ConsoleTree {
+    private static final int PAGE = 100;
+    private static final StateNode HIDDEN = new StateNode.Value("", Secrets.MASK);
+
+    private ConsoleTree() {}
+
+    /**
+     * Returns a page of a node's children.
+     *
+     * @param path the index of a child on each level, such as {@code /2/0}; empty for the root
+     */
+    static ConsoleJson children(State stored, String path, long offset) {
+        State state = masked(stored, stored.root());
+        StateNode node = state.root();
+        for (String index : path.isEmpty() ? new String[0] : path.substring(1).split("/", -1)) {
+            node = state.resolved(state.parts(node).values().stream()
+                    .skip(index.matches("\\d{1,9}") ? Integer.parseInt(index) : Integer.MAX_VALUE)
+                    .findFirst()
+                    .orElseThrow(() -> new CannotException("The state has no node " + path + ".")));
+        }
+        Map<String, StateNode> parts = state.parts(node);
+        List<ConsoleJson> children = parts.entrySet().stream()
+                .skip(offset)
+                .limit(PAGE)
+                .map(each -> child(state, each.getKey(), state.resolved(each.getValue())))
+                .toList();
+        return new ConsoleJson().with("count", parts.size()).verbatim("children", children);
+    }
+
+    private static ConsoleJson child(State state, String label, StateNode node) {
+        ConsoleJson child = new ConsoleJson().verbatim("label", StatePaths.name(label));
+        return node instanceof StateNode.Value
+                ? child.verbatim("value", state.brief(node))
+                : child.verbatim("type", State.described(node));
+    }
+
+    /** Returns a part of a state in which no secret can be reached. */
+    static State masked(State state, StateNode root) {
+        return new State(number -> mask(state.resolved(new StateNode.Reference(number))), mask(state.resolved(root)));
+    }
+
+    private static StateNode mask(StateNode node) {
+        if (node instanceof StateNode.Value plain && plain.value() instanceof String text) {
+            return new StateNode.Value(plain.type(), Secrets.mask(text));
+        } else if (node instanceof StateNode.Fields object) {
+            return new StateNode.Fields(object.number(), object.type(), mask(object.fields()));
+        } else if (node instanceof StateNode.Elements list && !State.isOfPrimitives(list)) {
+            List<StateNode> elements =
+                    list.elements().stream().map(ConsoleTree::mask).toList();
+            return new StateNode.Elements(list.number(), list.type(), mask(list.fields()), elements);
+        } else if (node instanceof StateNode.Entries map) {
+            return new StateNode.Entries(map.number(), map.type(), mask(map.fields()), maskEntries(map.entries()));
+        }
+        return node;
+    }
+
+    private static Map<String, StateNode> mask(Map<String, StateNode> fields) {
+        Map<String, StateNode> masked = new LinkedHashMap<>();
+        fields.forEach((name, value) -> masked.put(name, Secrets.isSecret(name) ? HIDDEN : mask(value)));
+        return masked;
+    }
+
+    /** Keys that differ only in their secrets become equal, and must still be separate entries. */
+    private static Map<StateNode, StateNode> maskEntries(Map<StateNode, StateNode> entries) {
+        Map<StateNode, StateNode> masked = new LinkedHashMap<>();
+        entries.forEach((key, value) -> {
+            StateNode shown = mask(key);
+            masked.put(
+                    masked.containsKey(shown) ? new StateNode.Value("", Secrets.MASK + masked.size()) : shown,
+                    isSecret(key) ? HIDDEN : mask(value));
+        });
+        return masked;
+    }
+
+    /** Returns whether a map's key names a secret. */
+    static boolean isSecret(StateNode key) {
+        return key instanceof StateNode.Value name && name.value() instanceof String text && Secrets.isSecret(text);
+    }
+}

@@ -1,0 +1,154 @@
+package dev.reknit.cli.console;
+
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.RunReader;
+import dev.reknit.workflow.internal.RunReader.Activity;
+import dev.reknit.workflow.internal.RunReader.Query;
+import dev.reknit.workflow.internal.RunReader.Run;
+import dev.reknit.workflow.internal.RunReader.Summary;
+import dev.reknit.workflow.internal.RunStore.Count;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Finds the runs that need attention, and groups them by workflow and exception for the overview. */
+final class RunProblems {
+    /** The number of runs that are read in each state. */
+    private static final int SAMPLE = 200;
+
+    private static final int MAX_EXECUTING = 2_000;
+    private static final long RECENT_MILLIS = TimeUnit.HOURS.toMillis(1);
+    private static final long HANGING_MILLIS = TimeUnit.MINUTES.toMillis(1);
+    private static final long HANDOVER_MILLIS = TimeUnit.SECONDS.toMillis(5);
+
+    /**
+     * One line of the overview.
+     *
+     * @param link the parameters with which the workflow page shows its runs
+     */
+    record Problem(boolean isError, String title, String detail, Map<String, String> link) {}
+
+    private final RunReader runs;
+    private final String store;
+    private final long now = System.currentTimeMillis();
+    private final List<Problem> found = new ArrayList<>();
+
+    private RunProblems(RunReader runs, String store) {
+        this.runs = runs;
+        this.store = store;
+    }
+
+    static List<Problem> of(RunReader runs, String store) {
+        RunProblems problems = new RunProblems(runs, store);
+        problems.find();
+        return problems.found;
+    }
+
+    static boolean hangs(Summary run) {
+        return run.stepSince() > 0 && System.currentTimeMillis() - run.stepSince() > HANGING_MILLIS;
+    }
+
+    private void find() {
+        List<Count> counts = runs.counts();
+        Predicate<Summary> any = each -> true;
+        for (RunState state :
+                counts.stream().map(Count::state).distinct().sorted().toList()) {
+            switch (state) {
+                case BLOCKED -> add(true, sample(state, 0, SAMPLE), any, "is blocked", "are blocked");
+                case FAILED ->
+                    add(
+                            true,
+                            sample(state, now - RECENT_MILLIS, SAMPLE),
+                            any,
+                            "has failed in the last hour",
+                            "have failed in the last hour");
+                case WAITING -> addRetrying(sample(state, 0, SAMPLE));
+                case RUNNING, UNDOING -> addExecuting(sample(state, 0, MAX_EXECUTING));
+                case DONE, CANCELLED -> {}
+            }
+        }
+        if (runs.isPaused()) {
+            found.add(new Problem(false, "Workflows are paused", "No run resumes.", Map.of("store", store)));
+        } else {
+            counts.forEach(this::addIfOverdue);
+        }
+    }
+
+    /** The newest runs of a state, and whether there are more. */
+    private record Sample(Query query, List<Summary> runs, boolean isPartial) {}
+
+    private Sample sample(RunState state, long since, int limit) {
+        Query query = new Query("", state, "", since, state == RunState.WAITING, true, null);
+        List<Summary> newest = runs.search(query, limit);
+        return new Sample(query, newest, newest.size() == limit);
+    }
+
+    private void addRetrying(Sample sample) {
+        add(
+                false,
+                sample,
+                each -> each.activity() == Activity.RETRYING,
+                "is retrying a failed step",
+                "are retrying a failed step");
+    }
+
+    private void addExecuting(Sample sample) {
+        addRetrying(sample);
+        add(
+                false,
+                sample,
+                RunProblems::hangs,
+                "has been in one step for over a minute",
+                "have been in one step for over a minute");
+        add(
+                false,
+                sample,
+                each -> each.activity() == Activity.STRANDED && now - each.changed() > HANDOVER_MILLIS,
+                "has no live owner",
+                "have no live owner");
+    }
+
+    private void add(boolean isError, Sample sample, Predicate<Summary> condition, String ofOne, String ofMany) {
+        Map<List<String>, List<Summary>> groups = sample.runs.stream()
+                .filter(condition)
+                .collect(Collectors.groupingBy(
+                        each -> List.of(each.run().name(), each.step(), each.error()),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        for (List<Summary> group : groups.values()) {
+            Run newest = group.get(0).run();
+            String detail = ConsoleRuns.detail(group.get(0));
+            if (group.size() == 1) {
+                String title = "Run " + newest.key() + " of " + newest.name() + " " + ofOne;
+                found.add(new Problem(
+                        isError, title, detail, Map.of("store", store, "name", newest.name(), "key", newest.key())));
+            } else {
+                String title = (sample.isPartial ? "At least " : "") + group.size() + " runs of " + newest.name() + " "
+                        + ofMany;
+                String state =
+                        sample.query.retrying() ? "RETRYING" : newest.state().name();
+                String hours = sample.query.since() > 0 ? "1" : "";
+                found.add(new Problem(
+                        isError,
+                        title,
+                        "For example " + newest.key() + ": " + detail,
+                        Map.of("store", store, "workflow", newest.name(), "state", state, "hours", hours)));
+            }
+        }
+    }
+
+    private void addIfOverdue(Count count) {
+        if (count.state() == RunState.WAITING && now - count.oldestDue() > HANGING_MILLIS) {
+            found.add(new Problem(
+                    false,
+                    "Runs of " + count.name() + ", version " + count.version() + ", are overdue",
+                    "The oldest became due " + ConsoleRuns.relative(count.oldestDue())
+                            + ". No process serves this version, or it has a backlog.",
+                    Map.of("store", store, "workflow", count.name(), "state", "WAITING")));
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package dev.reknit.cli.inspect;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.location.GivenKeys;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.LostObjects;
+import dev.reknit.runtime.durable.format.PackSalvage;
+import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreView;
+import dev.reknit.runtime.store.Verification;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is wrong with a store: with the bytes of its files, and with what they say of each other and of its objects.
+ *
+ * @param missing checkpoints and packs that the log says are there and that are not
+ * @param lost the objects that cannot be recovered
+ * @param gaps for each other object whose commits build on a missing checkpoint, a sentence with the remedy
+ * @param unknown why the last three are not known; null if they are
+ */
+public record Findings(
+        Verification verification,
+        List<Flaw> missing,
+        List<Identity> lost,
+        List<String> gaps,
+        @Nullable String unknown) {
+    public static Findings of(Folder folder, @Nullable KeyProvider keys) {
+        Verification verification = Verification.of(folder, keys);
+        try (StoreView store = StoreView.of(folder, keys == null ? new GivenKeys(null) : keys)) {
+            LostObjects.Findings found = LostObjects.findings(store);
+            StoreIndex damaged = verification.isDamaged() || !found.missing().isEmpty()
+                    ? Holdings.of(store).index()
+                    : null;
+            if (damaged != null && PackSalvage.isNeeded(damaged, verification.snapshots())) {
+                // Gaps show once the packs are repaired.
+                return new Findings(
+                        verification.withPackedStart(),
+                        unknownTo(verification, found.missing()),
+                        found.lost(),
+                        List.of(),
+                        null);
+            }
+            return new Findings(
+                    verification,
+                    unknownTo(verification, found.missing()),
+                    found.lost(),
+                    gaps(store, found.lost()),
+                    null);
+        } catch (CannotException | StoreException unreadable) {
+            return new Findings(verification, List.of(), List.of(), List.of(), unreadable.getMessage());
+        } catch (RuntimeException nonsense) {
+            if (verification.isDamaged()) {
+                return new Findings(
+                        verification, List.of(), List.of(), List.of(), "the remaining files are inconsistent");
+            }
+            throw nonsense;
+        }
+    }
+
+    private static List<String> gaps(StoreView store, List<Identity> lost) {
+        Map<Identity, Long> gaps = ObjectState.reader(store, PointInTime.NEWEST).gaps();
+        lost.forEach(gaps::remove);
+        return gaps.entrySet().stream()
+                .map(each -> Texts.object(each.getKey()) + ": the commit at position " + each.getValue()
+                        + " builds on a missing checkpoint. Restore that, or lose the changes since with"
+                        + " reknit.store.<name>.skipEntries = " + each.getValue())
+                .toList();
+    }
+
+    /** A checkpoint that is there and cannot be told for one is a flaw already. */
+    private static List<Flaw> unknownTo(Verification verification, List<Flaw> missing) {
+        Set<String> known = verification.flaws().stream().map(Flaw::file).collect(Collectors.toSet());
+        return missing.stream().filter(each -> !known.contains(each.file())).toList();
+    }
+
+    public boolean isDamaged() {
+        return verification.isDamaged() || !missing.isEmpty() || !lost.isEmpty() || !gaps.isEmpty();
+    }
+
+    /** What is damaged, missing or lost, in words. */
+    public List<String> damage() {
+        List<String> damage = new ArrayList<>();
+        verification.flaws().stream()
+                .filter(each -> each.kind() == Flaw.Kind.DAMAGED)
+                .map(Findings::text)
+                .forEach(damage::add);
+        missing.stream().map(Findings::text).forEach(damage::add);
+        lost.forEach(each -> damage.add(Texts.object(each) + " cannot be recovered"));
+        damage.addAll(gaps);
+        return damage;
+    }
+
+    private static String text(Flaw flaw) {
+        return flaw.file() + ", byte " + flaw.offset() + ": " + flaw.text();
+    }
+}

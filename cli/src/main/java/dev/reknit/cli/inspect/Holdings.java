@@ -1,0 +1,282 @@
+package dev.reknit.cli.inspect;
+
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
+import dev.reknit.runtime.durable.pack.PackedObject;
+import dev.reknit.runtime.durable.pack.Packs;
+import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.Declaration;
+import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.RecordReader;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreCorruptException;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** All objects of a store. Its checkpoint files and log are indexed in memory, and its packs are read on demand. */
+public final class Holdings {
+    private final StoreIndex index;
+    private final NavigableSet<Identity> unpacked = new TreeSet<>(Identity.ORDER);
+    private final Set<Identity> renamed = new HashSet<>();
+    private final Set<String> skipped = new LinkedHashSet<>();
+    private final Map<Long, Identity> names = new HashMap<>();
+    private final Map<Long, Long> marks = new HashMap<>();
+    private final Map<Long, Checkpoint> byNumber = new HashMap<>();
+    private final Map<UUID, UnitRecord> inDoubt = new LinkedHashMap<>();
+
+    private boolean hasPackedNames;
+
+    private Holdings(Store store) {
+        index = new StoreIndex(store);
+    }
+
+    /** Reads them. Snapshots whose heads are damaged are left out. */
+    public static Holdings of(Store store) {
+        Holdings holdings = new Holdings(store);
+        StoreIndex index = holdings.index.build(holdings::add, holdings::note);
+        holdings.packs().names(store).forEach(holdings.names::putIfAbsent);
+        holdings.unpacked.addAll(index.files().owners());
+        index.log().names((name, key) -> holdings.unpacked.add(new Identity(name, key)));
+        index.directory()
+                .all()
+                .keySet()
+                .forEach(each -> holdings.renamed.addAll(index.resolver().aliases(each)));
+        return holdings;
+    }
+
+    /** The same, for commands about the past: includes the objects that were removed since the last compaction. */
+    public static Holdings of(Store store, boolean includesRemoved) {
+        Holdings holdings = of(store);
+        if (includesRemoved) {
+            holdings.index.log().removed().keySet().forEach(each -> holdings.unpacked.add(Identity.of(each)));
+        }
+        return holdings;
+    }
+
+    private void note(long position, int type, ByteBuffer data) {
+        if (type == RecordType.DECLARATION) {
+            Declaration declaration = Declaration.read(data);
+            names.put(
+                    declaration.objectAt(position),
+                    new Identity(declaration.name().intern(), declaration.key()));
+        } else if (type == RecordType.ABORT) {
+            data.getLong();
+            marks.put(data.getLong(), position);
+        } else if (type == RecordType.UNIT) {
+            UnitRecord unit = UnitRecord.read(data);
+            if (unit.kind() == UnitRecord.Kind.PREPARED) {
+                inDoubt.put(unit.id(), unit);
+            } else {
+                inDoubt.remove(unit.id());
+            }
+        }
+    }
+
+    private void add(StoredCheckpoint file) {
+        byNumber.put(file.number(), new Checkpoint(file.snapshot(), file.header()));
+        names.put(file.header().number(), file.owner());
+    }
+
+    public StoreIndex index() {
+        return index;
+    }
+
+    public Packs packs() {
+        return index.leases().current();
+    }
+
+    /** Returns the objects that have checkpoint files or log records. */
+    public Set<Identity> unpacked() {
+        return unpacked;
+    }
+
+    /** Returns the names of the classes. */
+    public Set<String> names() {
+        requirePacks();
+        Set<String> all = index.names();
+        unpacked.forEach(each -> all.add(each.name()));
+        return all;
+    }
+
+    /** Returns a lazy stream by name, then by key. It skips damaged blocks, which {@link #damage} then reports. */
+    public Stream<StoredObject> all() {
+        return from(new Identity("", null));
+    }
+
+    /** As {@link #all}, after an identity; from the start if that is null. */
+    Stream<StoredObject> after(@Nullable Identity previous) {
+        return previous == null
+                ? all()
+                : from(previous).dropWhile(each -> each.identity().equals(previous));
+    }
+
+    /** As {@link #all}, from an identity on. */
+    public Stream<StoredObject> from(Identity first) {
+        requirePacks();
+        ObjectCursor cursor = new ObjectCursor(this, unpacked, first, skipped::add);
+        return Stream.iterate(cursor.next(), Objects::nonNull, any -> cursor.next());
+    }
+
+    /** Any entry of the other packs may be outdated if one is missing. */
+    private void requirePacks() {
+        List<Flaw> missing = index.finder().missing();
+        if (!missing.isEmpty()) {
+            throw new StoreCorruptException(index.store().toString(), missing.get(0));
+        }
+    }
+
+    /** Describes the damaged blocks that were skipped so far; null if there were none. */
+    @Nullable
+    public String damage() {
+        return skipped.isEmpty()
+                ? null
+                : "A pack is damaged, and its objects " + Texts.plain(String.join(", and ", skipped))
+                        + " are not shown. See: reknit verify";
+    }
+
+    /** Returns whether the log has removed or renamed the object that the packs have under an identity. */
+    boolean isSuperseded(Identity identity) {
+        return index.isRemoved(identity, packs()) || renamed.contains(identity);
+    }
+
+    public boolean isInDamagedBlock(Identity identity) {
+        try {
+            PackedObject unused = index.packed(identity);
+            return false;
+        } catch (StoreCorruptException damaged) {
+            return true;
+        }
+    }
+
+    public StoredObject object(Identity identity) {
+        return object(identity, index.packedIfIntact(identity));
+    }
+
+    public StoredObject object(Identity identity, @Nullable PackedObject entry) {
+        PackedObject packed = entry;
+        for (Identity each : index.resolver().aliases(identity)) {
+            packed = packed == null ? index.packedIfIntact(each) : packed;
+        }
+        List<Checkpoint> files = new ArrayList<>();
+        index.files().of(identity).forEach(each -> files.add(0, new Checkpoint(each.snapshot(), each.header())));
+        LogIndex log = index.log();
+        return new StoredObject(
+                identity.name(),
+                identity.key(),
+                files,
+                log.find(log.numberOf(identity.name(), identity.key())),
+                packed);
+    }
+
+    /** Passes on the records of an object that a pack has, and the log no longer does. */
+    public void readCarried(PackedObject object, RecordReader to) {
+        boolean isNamed = names.containsKey(object.number());
+        object.read(0, this::note);
+        names.put(object.number(), object.identity());
+        object.read(0, (position, type, data) -> {
+            if (position < index.store().first()) {
+                to.read(position, type, data);
+            }
+        });
+        if (!isNamed) {
+            names.remove(object.number());
+        }
+    }
+
+    @Nullable
+    Checkpoint checkpoint(long number) {
+        return byNumber.get(number);
+    }
+
+    /** Reports the atomic calls on some objects whose outcome this store does not have. */
+    public void reportDoubts(List<StoredObject> objects, PrintWriter to) {
+        for (UnitRecord unit : inDoubt.values()) {
+            List<Identity> changed =
+                    unit.parts().stream().map(each -> identity(each.object())).toList();
+            objects.stream()
+                    .filter(each -> changed.contains(each.identity()))
+                    .forEach(each -> to.println(each + ": " + Texts.plain(unit.method())
+                            + " is in doubt, and not included. See: reknit in-doubt"));
+        }
+    }
+
+    /** As {@link #named}, with the number as the name of an unknown object. */
+    Identity identity(long number) {
+        return Objects.requireNonNullElseGet(named(number), () -> new Identity("object " + number, null));
+    }
+
+    /** Who has a number in the log; null if nothing that is left tells. */
+    @Nullable
+    public Identity named(long number) {
+        if (!names.containsKey(number) && !hasPackedNames && !packs().all().isEmpty()) {
+            // The log may begin with compacted records whose declarations are pruned.
+            hasPackedNames = true;
+            LogIndex whole = new LogIndex();
+            index.store().read(index.store().first(), whole);
+            packs().forEachIntact(each -> {
+                if (whole.find(each.number()) != null) {
+                    names.putIfAbsent(each.number(), each.identity());
+                }
+            });
+        }
+        return names.get(number);
+    }
+
+    /** Where the mark is which says that a call did not happen; null if it did. */
+    @Nullable
+    Long mark(long call) {
+        return marks.get(call);
+    }
+
+    /** How many calls on an object behind a position happened, atomic ones that changed it among them. */
+    public long calls(Store store, StoredObject holding, long after) {
+        LoggedObject logged = holding.logged();
+        long[] calls = {0};
+        if (logged != null && logged.last() > after) {
+            store.read(Math.max(store.first(), after + 1), (position, type, data) -> {
+                if (mark(position) == null && called(type, data).anyMatch(each -> each == logged.number())) {
+                    calls[0]++;
+                }
+            });
+        }
+        return calls[0];
+    }
+
+    /** Returns the numbers of the objects that a record is a call on. */
+    public static LongStream called(int type, ByteBuffer data) {
+        if (type == RecordType.COMMIT) {
+            CommitRecord commit = CommitRecord.read(data);
+            return commit.isOfCall()
+                    ? commit.sections().stream().mapToLong(CommitRecord.Section::object)
+                    : LongStream.empty();
+        }
+        if (type == RecordType.UNIT) {
+            UnitRecord unit = UnitRecord.read(data);
+            return unit.kind().isKept()
+                    ? unit.parts().stream().mapToLong(UnitRecord.Part::object).distinct()
+                    : LongStream.empty();
+        }
+        return RecordType.isCall(type) ? LongStream.of(data.getLong()) : LongStream.empty();
+    }
+}

@@ -1,0 +1,198 @@
+package dev.reknit.cli.inspect;
+
+import dev.reknit.cli.state.State;
+import dev.reknit.runtime.durable.pack.PackedObject;
+import dev.reknit.runtime.encoding.CallShape;
+import dev.reknit.runtime.encoding.RecordSink;
+import dev.reknit.runtime.encoding.StateNode;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateTree;
+import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.Declaration;
+import dev.reknit.runtime.journal.Declaration.DeclaredMethod;
+import dev.reknit.runtime.journal.Identities;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.StoredArguments;
+import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.store.RecordReader;
+import dev.reknit.runtime.store.Store;
+import java.lang.constant.MethodTypeDesc;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the log of a store ({@code docs/format.md}), from its beginning, without the classes of what stands in it. For one thread. */
+public final class LogReader implements RecordReader {
+    private final Holdings holdings;
+    private final LogSelection selection;
+    private final Consumer<LogEvent> events;
+    private final Map<Long, Declared> declared = new HashMap<>();
+    private final Map<List<DeclaredMethod>, List<DeclaredMethod>> sharedMethods = new HashMap<>();
+    private final LogStates states;
+    private boolean running;
+
+    /** What the last declaration of an object says, and the classes of arguments that are known. */
+    private static final class Declared {
+        List<DeclaredMethod> methods = List.of();
+        final List<byte[]> undecoded = new ArrayList<>(1);
+        private @Nullable StateTree classes;
+
+        /** Decodes them on demand, since most objects log no commands. */
+        StateTree classes() {
+            StateTree tree = classes == null ? new StateTree() : classes;
+            classes = tree;
+            for (byte[] each : undecoded) {
+                try {
+                    tree.record(RecordSink.CLASSES, each);
+                } catch (StateReadException pruned) {
+                    // It follows a declaration that was pruned with the log; calls whose arguments need it say so.
+                }
+            }
+            undecoded.clear();
+            return tree;
+        }
+    }
+
+    public LogReader(Store store, Holdings holdings, LogSelection selection, Consumer<LogEvent> events) {
+        this.holdings = holdings;
+        this.selection = selection;
+        this.events = events;
+        this.states = new LogStates(store, holdings, selection::isOfThem);
+    }
+
+    @Override
+    public void read(long position, int type, ByteBuffer data) {
+        boolean isShown = selection.has(position, type, data);
+        if (type == RecordType.DECLARATION) {
+            declared(position, data);
+        } else if (type == RecordType.RUN) {
+            LogEvent event = run(position, data);
+            if (isShown) {
+                events.accept(event);
+            }
+        } else if (type == RecordType.CHECKPOINT) {
+            states.readPart(position, data);
+        } else if (type == RecordType.COMMIT) {
+            commit(position, CommitRecord.read(data), isShown);
+        } else if (type == RecordType.UNIT) {
+            unit(position, UnitRecord.read(data), isShown);
+        } else if (isShown && type == RecordType.OBJECTS) {
+            selection.removed(data).forEach(each -> events.accept(new LogEvent.Removal(position, each)));
+        } else if (isShown) {
+            long number = data.getLong();
+            events.accept(
+                    RecordType.isCall(type)
+                            ? call(position, type, number, data)
+                            : new LogEvent.Abort(position, holdings.named(number), data.getLong()));
+        }
+    }
+
+    private void declared(long position, ByteBuffer data) {
+        Declaration declaration = Declaration.read(data);
+        long number = declaration.objectAt(position);
+        if (selection.isOfThem(number)) {
+            Declared now = declared.compute(
+                    number, (any, before) -> declaration.isAnew() || before == null ? new Declared() : before);
+            now.methods = sharedMethods.computeIfAbsent(declaration.methods(), same -> same);
+            now.undecoded.add(bytes(data));
+        }
+    }
+
+    /** Frees the declarations of an object whose carried records were read, if the log has no more. */
+    public void forgetUnlessLogged(PackedObject object) {
+        if (holdings.named(object.number()) == null) {
+            declared.remove(object.number());
+        }
+    }
+
+    private void commit(long position, CommitRecord commit, boolean isShown) {
+        List<LogEvent.Changed> objects = new ArrayList<>();
+        commit.sections().forEach(each -> objects.add(states.apply(position, each, isShown)));
+        if (isShown) {
+            StoredArguments stored = StoredArguments.of(commit);
+            events.accept(new LogEvent.Commit(
+                    position,
+                    Instant.ofEpochMilli(commit.millis()),
+                    commit.isOfCall() ? commit.method() : null,
+                    stored == null ? null : arguments(stored),
+                    objects));
+        }
+    }
+
+    private static State arguments(StoredArguments stored) {
+        StateTree classes = new StateTree();
+        classes.record(RecordSink.CLASSES, bytes(stored.classes()));
+        return arguments(classes, stored.method(), bytes(stored.values()), Map.of());
+    }
+
+    private void unit(long position, UnitRecord unit, boolean isShown) {
+        List<LogEvent.Changed> objects = new ArrayList<>();
+        for (UnitRecord.Part each : unit.parts()) {
+            objects.add(
+                    unit.kind().isKept()
+                            ? states.applyParts(each.object(), each.position(), isShown)
+                            : states.unread(each.object()));
+        }
+        if (isShown) {
+            events.accept(new LogEvent.Unit(position, unit, objects));
+        }
+    }
+
+    private LogEvent run(long position, ByteBuffer data) {
+        boolean began = data.get() != 0;
+        boolean afterFailure = began && running;
+        running = began;
+        return new LogEvent.Run(position, began, data.getLong(), data.getLong(), afterFailure);
+    }
+
+    private LogEvent call(long position, int type, long number, ByteBuffer data) {
+        int flagged = data.getInt();
+        int index = flagged & ~RecordType.SECRET_FLAG;
+        int secret = index == flagged ? 0 : RecordType.SECRET_BYTES;
+        Instant time = Instant.ofEpochMilli(data.getLong());
+        int hashes = type == RecordType.RETURNED ? 2 * Long.BYTES + Integer.BYTES : Long.BYTES;
+        data.position(data.position() + 2 * Long.BYTES + hashes + secret); // Behind nanoseconds and the seed.
+        Map<Integer, Long> ofState = type == RecordType.RETURNED ? Identities.read(data) : Map.of();
+        Declared by = declared.get(number);
+        DeclaredMethod method = by == null || index >= by.methods.size() ? null : by.methods.get(index);
+        State arguments = null;
+        String unreadable = "";
+        if (method == null || by == null) {
+            unreadable = "its declaration is in a pruned part of the journal";
+        } else {
+            try {
+                arguments = arguments(by.classes(), method, bytes(data), ofState);
+            } catch (StateReadException e) {
+                unreadable = String.valueOf(e.getMessage());
+            }
+        }
+        return new LogEvent.Call(
+                position,
+                holdings.named(number),
+                time,
+                method == null ? null : method.name(),
+                method == null ? 0 : method.version(),
+                arguments,
+                unreadable,
+                holdings.mark(position));
+    }
+
+    private static State arguments(StateTree classes, DeclaredMethod method, byte[] bytes, Map<Integer, Long> ofState) {
+        List<String> types = MethodTypeDesc.ofDescriptor(method.descriptor()).parameterList().stream()
+                .map(each -> each.descriptorString())
+                .toList();
+        CallShape shape = CallShape.of(method.name(), method.parameters(), types);
+        return new State(classes, new StateNode.Fields(0, "", classes.arguments(bytes, shape, ofState)));
+    }
+
+    static byte[] bytes(ByteBuffer data) {
+        byte[] bytes = new byte[data.remaining()];
+        data.get(bytes);
+        return bytes;
+    }
+}

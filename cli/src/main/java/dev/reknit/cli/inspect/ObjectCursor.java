@@ -1,0 +1,54 @@
+package dev.reknit.cli.inspect;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.PackCursor;
+import dev.reknit.runtime.durable.pack.PackEntry;
+import dev.reknit.runtime.durable.pack.PackedObject;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the objects of a store in order, with one block of each pack in memory. For one thread. */
+final class ObjectCursor {
+    private final Holdings holdings;
+    private final PackCursor cursor;
+    private final NavigableSet<Identity> unpacked;
+    private @Nullable Identity nextUnpacked;
+    private @Nullable PackEntry nextPacked;
+    private boolean hasSkipped;
+
+    /** Begins at an identity; {@code skipped} takes the ranges of keys in damaged blocks. */
+    ObjectCursor(Holdings holdings, NavigableSet<Identity> unpacked, Identity first, Consumer<String> skipped) {
+        this.holdings = holdings;
+        this.unpacked = unpacked;
+        cursor = new PackCursor(holdings.packs().all(), range -> {
+                    hasSkipped = true;
+                    skipped.accept(range);
+                })
+                .seek(first);
+        nextUnpacked = unpacked.ceiling(first);
+        nextPacked = cursor.next();
+    }
+
+    /** Returns null at the end. */
+    @Nullable
+    StoredObject next() {
+        while (nextUnpacked != null || nextPacked != null) {
+            Identity identity = nextUnpacked;
+            PackedObject packed = null;
+            if (nextPacked != null
+                    && (identity == null || Identity.ORDER.compare(nextPacked.identity(), identity) <= 0)) {
+                identity = nextPacked.identity();
+                packed = holdings.isSuperseded(identity) ? null : nextPacked.decode();
+                nextPacked = cursor.next();
+            }
+            boolean isUnpacked = Objects.requireNonNull(identity).equals(nextUnpacked);
+            nextUnpacked = isUnpacked ? unpacked.higher(identity) : nextUnpacked;
+            if ((isUnpacked || packed != null) && !(hasSkipped && holdings.isInDamagedBlock(identity))) {
+                return holdings.object(identity, packed);
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,192 @@
+package dev.reknit.cli.inspect;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.state.State;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.StoredStates.StoredState;
+import dev.reknit.runtime.encoding.StateNode;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.Operations;
+import dev.reknit.workflow.internal.RunReader;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRun;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The workflow runs of an unshared store, read from its durable objects without locking it. */
+public final class SavedRuns implements RunReader {
+    /** The name of the objects that hold the runs. */
+    public static final String SHARDS = "reknit.runs";
+
+    private static final Pattern HOLDER = Pattern.compile("process (\\d{1,18}) on (.*), started \\S+");
+
+    private final NavigableMap<Id, Report> runs =
+            new TreeMap<>(Comparator.comparing(Id::name).thenComparing(Id::key));
+    private final String holder;
+    private boolean paused;
+
+    private record Id(String name, String key) {}
+
+    public SavedRuns(Store store, Holdings holdings, StorePlace place) {
+        holder = holder(place.pathIfAny());
+        List<Identity> shards = holdings.from(new Identity(SHARDS, null))
+                .takeWhile(each -> each.name().equals(SHARDS))
+                .map(StoredObject::identity)
+                .toList();
+        ObjectState.reader(store, PointInTime.NEWEST).read(shards, each -> add(each, holdings));
+        String damage = holdings.damage();
+        if (damage != null) {
+            throw new CannotException(damage);
+        }
+    }
+
+    /** Returns the process that has the store open; empty if there certainly is none. */
+    private static String holder(@Nullable Path folder) {
+        try {
+            if (folder == null) {
+                return "the process that holds the store, if any";
+            }
+            String line =
+                    Files.readString(folder.resolve("lock")).lines().findFirst().orElse("");
+            Matcher process = HOLDER.matcher(line);
+            boolean hasEnded = process.matches()
+                    && ProcessHandle.of(Long.parseLong(process.group(1))).isEmpty()
+                    && process.group(2).equals(InetAddress.getLocalHost().getHostName());
+            return hasEnded ? "" : line;
+        } catch (IOException noLock) {
+            return "";
+        }
+    }
+
+    private void add(StoredState stored, Holdings holdings) {
+        if (!stored.isRetained() || stored.pendingCommands() > 0) {
+            throw new CannotException(ObjectState.absence(stored, PointInTime.NEWEST));
+        }
+        if (stored.tree() == null) {
+            return;
+        }
+        State state = ObjectState.of(stored, holdings).state();
+        Fields shard = new Fields(state, state.root());
+        paused |= Boolean.parseBoolean(shard.text("paused"));
+        Map<StateNode, StateNode> histories = shard.map("records");
+        Map<StateNode, StateNode> owners = shard.map("owners");
+        for (StateNode each : shard.map("runs").values()) {
+            Fields row = new Fields(state, each);
+            StoredRun run = run(row);
+            StateNode history = state.resolved(Objects.requireNonNull(histories.get(row.get("id"))));
+            List<StoredRecord> records = ((StateNode.Elements) history)
+                    .elements().stream()
+                            .map(record -> record(new Fields(state, record)))
+                            .toList();
+            StoredRecord last = records.isEmpty() ? null : records.get(records.size() - 1);
+            String owner = owners.containsKey(row.get("id")) ? holder : "";
+            runs.put(
+                    new Id(run.name(), run.key()),
+                    Operations.describe(new RunStore.Row(run, last, owner, null), records));
+        }
+    }
+
+    private static StoredRun run(Fields row) {
+        return new StoredRun(
+                row.text("name"),
+                row.text("key"),
+                UUID.fromString(row.text("id")),
+                (int) row.number("version"),
+                RunState.valueOf(row.text("state")),
+                row.number("created"),
+                row.number("due"),
+                row.number("keep"),
+                row.number("epoch"),
+                (int) row.number("claims"),
+                Boolean.parseBoolean(row.text("cancelled")),
+                row.text("reason"));
+    }
+
+    private static StoredRecord record(Fields row) {
+        return new StoredRecord(
+                (int) row.number("index"),
+                (int) row.number("position"),
+                StoredRecord.Kind.valueOf(row.text("kind")),
+                row.text("name"),
+                row.number("time"),
+                (int) row.number("attempt"),
+                row.text("error"),
+                row.text("payload").getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    @Override
+    public List<Run> list(
+            @Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit) {
+        return runs.tailMap(new Id(afterName, afterKey), false).values().stream()
+                .map(each -> each.summary().run())
+                .filter(each -> (name == null || each.name().equals(name)) && (state == null || each.state() == state))
+                .limit(limit)
+                .toList();
+    }
+
+    @Override
+    public @Nullable History find(String name, String key) {
+        Report report = report(name, key);
+        return report == null
+                ? null
+                : new History(
+                        report.summary().run(),
+                        report.records().stream().map(Detail::entry).toList());
+    }
+
+    @Override
+    public List<Summary> search(Query query, int limit) {
+        Run after = query.newestFirst() ? null : query.after();
+        Stream<Summary> found = (after == null ? runs : runs.tailMap(new Id(after.name(), after.key()), false))
+                .values().stream().map(Report::summary).filter(query::matches);
+        return (query.newestFirst() ? found.sorted(Comparator.comparing(Summary::run, query.order())) : found)
+                .limit(limit)
+                .toList();
+    }
+
+    @Override
+    public @Nullable Report report(String name, String key) {
+        return runs.get(new Id(name, key));
+    }
+
+    @Override
+    public boolean isPaused() {
+        return paused;
+    }
+
+    private record Fields(State state, StateNode object) {
+        StateNode get(String name) {
+            return state.resolved(Objects.requireNonNull(
+                    ((StateNode.Fields) state.resolved(object)).fields().get(name), name));
+        }
+
+        String text(String name) {
+            return String.valueOf(((StateNode.Value) get(name)).value());
+        }
+
+        long number(String name) {
+            return Long.parseLong(text(name));
+        }
+
+        Map<StateNode, StateNode> map(String name) {
+            return ((StateNode.Entries) get(name)).entries();
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package dev.reknit.cli.inspect;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.ReplicaCheckpoints;
+import dev.reknit.runtime.durable.pack.PackedObject;
+import dev.reknit.runtime.encoding.StateTree;
+import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.store.Store;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a store holds of one object.
+ *
+ * @param key null if it has none
+ * @param checkpoints from the oldest
+ * @param logged what the journal has; null for nothing
+ * @param packed its entry in a pack; null for none
+ */
+public record StoredObject(
+        String name,
+        @Nullable String key,
+        List<Checkpoint> checkpoints,
+        @Nullable LoggedObject logged,
+        @Nullable PackedObject packed) {
+    public Identity identity() {
+        return new Identity(name, key);
+    }
+
+    /** A checkpoint by its number. */
+    public Checkpoint checkpoint(long number) {
+        return checkpoints.stream()
+                .filter(each -> each.number() == number)
+                .findFirst()
+                .orElseThrow(() -> new CannotException(this + " has no checkpoint " + number + "; it has: "
+                        + String.join(
+                                ", ",
+                                checkpoints.stream()
+                                        .map(each -> "" + each.number())
+                                        .toList()) + "."));
+    }
+
+    /** Reads a checkpoint, and those that it builds on. */
+    StateTree read(Store store, Checkpoint checkpoint) {
+        StateTree tree = new StateTree();
+        for (Checkpoint each : chain(checkpoint)) {
+            store.readSnapshot(each.snapshot(), (number, type, data) -> {
+                if (number > 1 && type != ReplicaCheckpoints.CALL) {
+                    tree.record(type, LogReader.bytes(data));
+                }
+            });
+        }
+        return tree;
+    }
+
+    /** The full checkpoint that one builds on, those between, and itself. */
+    List<Checkpoint> chain(Checkpoint last) {
+        List<Checkpoint> chain = new ArrayList<>(List.of(last));
+        for (Checkpoint each = last; each.header().base() != 0; ) {
+            each = checkpoint(each.header().base());
+            chain.add(0, each);
+        }
+        return chain;
+    }
+
+    @Override
+    public String toString() {
+        return Texts.object(identity());
+    }
+}

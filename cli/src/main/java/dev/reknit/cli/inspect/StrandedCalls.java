@@ -1,0 +1,63 @@
+package dev.reknit.cli.inspect;
+
+import dev.reknit.cli.location.GivenKeys;
+import dev.reknit.cli.location.KeyArguments;
+import dev.reknit.cli.location.StorePlace;
+import dev.reknit.runtime.shipping.Standby;
+import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.StoreView;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * What a store has beyond that which the other place has of it.
+ *
+ * @param reach the last position that both have
+ * @param calls journaled and atomic ones, and removals
+ * @param checkpoints the numbers of those that may have more
+ */
+public record StrandedCalls(long reach, long calls, List<Long> checkpoints) {
+    public static StoreView view(String place, KeyArguments arguments) {
+        return StoreView.of(new StorePlace(place).look(), new GivenKeys(arguments.keys()));
+    }
+
+    public static StrandedCalls of(StoreView store, Standby standby, Consumer<LogEvent> shown) {
+        long reach = standby.reach(store.files());
+        Holdings holdings = Holdings.of(store);
+        LogSelection later = new LogSelection(holdings, any -> true, PointInTime.of(reach + 1), PointInTime.NEWEST);
+        long[] calls = {0};
+        store.read(store.first(), new LogReader(store, holdings, later, event -> {
+            if (event instanceof LogEvent.Call call && call.mark() == null
+                    || event instanceof LogEvent.Removal
+                    || event instanceof LogEvent.Commit commit && commit.method() != null
+                    || event instanceof LogEvent.Unit unit && unit.unit().kind().isKept()) {
+                calls[0]++;
+            }
+            if (!(event instanceof LogEvent.Run)) {
+                shown.accept(event);
+            }
+        }));
+        // One that is acknowledged has a record behind its position.
+        List<Long> checkpoints = store.snapshots().stream()
+                .filter(each -> each.position() >= reach && store.durable() > reach)
+                .map(Snapshot::number)
+                .toList();
+        return new StrandedCalls(reach, calls[0], checkpoints);
+    }
+
+    public boolean isEmpty() {
+        return calls == 0 && checkpoints.isEmpty();
+    }
+
+    public Map<String, Object> asMap() {
+        return new TreeMap<>(Map.of("type", "stranded", "after", reach, "calls", calls, "checkpoints", checkpoints));
+    }
+
+    @Override
+    public String toString() {
+        return (calls == 1 ? "1 call" : calls + " calls")
+                + (checkpoints.isEmpty() ? "" : " and the checkpoints " + checkpoints) + " after position " + reach;
+    }
+}

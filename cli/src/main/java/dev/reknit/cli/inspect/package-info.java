@@ -1,0 +1,8 @@
+/**
+ * Reads the objects, journal and workflow runs of a store without changing it. Start reading at
+ * {@link dev.reknit.cli.inspect.Holdings}.
+ */
+@NullMarked
+package dev.reknit.cli.inspect;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,30 @@
+package dev.reknit.cli.location;
+
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.KeyRing;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** What a command needs to read what is encrypted. */
+public class KeyArguments {
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            description = "The keys of an encrypted store; see docs/configuration.md.")
+    private @Nullable Path keyFile;
+
+    @Option(
+            names = "--key-variable",
+            paramLabel = "NAME",
+            description = "The environment variable that holds the keys of an encrypted store.")
+    private @Nullable String keyVariable;
+
+    /** Null if none were given. */
+    public final @Nullable KeyProvider keys() {
+        if (keyFile != null) {
+            return new GivenKeys(KeyRing.ofFile(keyFile));
+        }
+        return keyVariable == null ? null : new GivenKeys(KeyRing.ofVariable(keyVariable));
+    }
+}

@@ -1,0 +1,67 @@
+package dev.reknit.cli.location;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.internal.Locations;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Parses paths and URLs with the other arguments, so that a command with a bad one does nothing at all. */
+public final class LocationArguments {
+    private LocationArguments() {}
+
+    /** Converts every argument of type {@link Path}. */
+    public static Path path(String value) {
+        return converted(() -> Locations.path(value));
+    }
+
+    /** Converts the place of a backup repository. */
+    public static BackupTarget target(String value) {
+        return converted(() -> new BackupTarget(value, LocationArguments.class.getClassLoader()));
+    }
+
+    /** For any other exception, picocli would print the value with its password. */
+    private static <T> T converted(Supplier<T> parse) {
+        try {
+            return parse.get();
+        } catch (IllegalArgumentException | CannotException e) {
+            throw new TypeConversionException(e.getMessage());
+        }
+    }
+
+    /** A folder, or the URL of a database that can hold a store. */
+    public static final class Store implements ITypeConverter<String> {
+        @Override
+        public String convert(String value) {
+            return converted(() -> new StorePlace(value).supported().text());
+        }
+    }
+
+    /** A store, or a site for the commands that also accept a backup repository. */
+    static final class StoreOrSite implements ITypeConverter<String> {
+        @Override
+        public String convert(String value) {
+            return converted(() -> new StorePlace(value).isSite()) ? value : new Store().convert(value);
+        }
+    }
+
+    /** A folder or any URL. */
+    public static final class Address implements ITypeConverter<String> {
+        @Override
+        public String convert(String value) {
+            return converted(() -> Locations.parse(value).text());
+        }
+    }
+
+    /** Folders and URLs, separated by commas. */
+    public static final class Members implements ITypeConverter<String> {
+        @Override
+        public String convert(String value) {
+            return String.join(
+                    ",",
+                    Locations.split(value).stream().map(new Address()::convert).toList());
+        }
+    }
+}

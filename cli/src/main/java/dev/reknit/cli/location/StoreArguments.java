@@ -1,0 +1,93 @@
+package dev.reknit.cli.location;
+
+import dev.reknit.cli.exit.ExitCode;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.StoreView;
+import java.io.PrintWriter;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Which store a command is about. */
+public class StoreArguments extends KeyArguments {
+    /** In a store that is in use, what was being written may look like damage; real damage looks the same each time. */
+    public static final int LOOKS = 5;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
+    @Parameters(
+            index = "0",
+            paramLabel = "FOLDER",
+            converter = LocationArguments.StoreOrSite.class,
+            description = "The folder of the store, or its database URL, followed by #NAME unless the store is"
+                    + " named default.")
+    private String place = "reknit-store";
+
+    /** Where the store is. */
+    public StorePlace place() {
+        return new StorePlace(place);
+    }
+
+    /** Returns the argument as a process id; null unless it is a number. */
+    public final @Nullable Long pid() {
+        return place.matches("\\d{1,18}") ? Long.valueOf(place) : null;
+    }
+
+    /** The store as it is now, without its lock: another process may have it open. */
+    public final StoreView view() {
+        return view(place());
+    }
+
+    public final StoreView view(StorePlace store) {
+        Folder folder = store.look();
+        warnOfCluster(store);
+        return view(folder, keys());
+    }
+
+    public static StoreView view(Folder folder, @Nullable KeyProvider given) {
+        KeyProvider keys = given == null ? new GivenKeys(null) : given;
+        StoreView view = StoreView.of(folder, keys);
+        for (int i = 1; i < LOOKS && isDamaged(view); i++) {
+            StoreView again = StoreView.of(folder, keys);
+            i = Objects.equals(again.flaw(), view.flaw()) ? LOOKS : i;
+            view = again;
+        }
+        return view;
+    }
+
+    /** Says on standard error if a store has become a cluster, so that nobody takes its files for today's. */
+    public final void warnOfCluster(StorePlace store) {
+        String warning = ClusterFiles.warning(store.pathIfAny());
+        if (warning != null) {
+            command.commandLine().getErr().println(warning);
+        }
+    }
+
+    public static boolean isDamaged(StoreView view) {
+        return view.flaw() != null && view.flaw().kind() == Flaw.Kind.DAMAGED;
+    }
+
+    /** What is wrong with the log, in words; null if it is not damaged. */
+    public final @Nullable String damage(StoreView view) {
+        return isDamaged(view)
+                ? "The journal is damaged after position " + view.durable()
+                        + ", and not shown from there on. See: reknit verify " + Texts.argument(place().toString())
+                : null;
+    }
+
+    /** Says what is wrong with the log, and returns the exit code for that. */
+    public final int told(StoreView view, PrintWriter out) {
+        String damage = damage(view);
+        if (damage == null) {
+            return 0;
+        }
+        out.println(damage);
+        return ExitCode.FOUND;
+    }
+}

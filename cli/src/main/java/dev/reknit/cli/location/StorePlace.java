@@ -1,0 +1,231 @@
+package dev.reknit.cli.location;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.internal.Location;
+import dev.reknit.runtime.internal.Locations;
+import dev.reknit.runtime.shipping.SiteProvider;
+import dev.reknit.runtime.store.DiskFolder;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.FolderLocator;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.ReadOnlyFolder;
+import dev.reknit.runtime.store.SharedFiles;
+import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.RunStoreLocator;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Where a store is: in a folder, or at a URL that an extension supports. {@code toString} has no password. */
+public record StorePlace(Location location) {
+
+    public StorePlace(String text) {
+        this(Locations.parse(text));
+    }
+
+    public StorePlace(Path folder) {
+        this(new Location.Local(folder));
+    }
+
+    /** Returns the path or URL, including any password. */
+    public String text() {
+        return location.text();
+    }
+
+    /**
+     * Returns the place for a suggested command: without a password, but with the store's name. Call it only for a store
+     * that exists, since a {@code #} could otherwise be part of the password.
+     */
+    public String forCommand() {
+        int mark = location instanceof Location.Remote ? text().indexOf('#') : -1;
+        return mark < 0 ? toString() : new StorePlace(text().substring(0, mark)) + text().substring(mark);
+    }
+
+    /** Returns this, or throws if no store can be at such a URL. */
+    StorePlace supported() {
+        locator();
+        return this;
+    }
+
+    /** Returns whether this is the URL of a site, which can hold backups but no store. */
+    boolean isSite() {
+        return location instanceof Location.Remote url
+                && Parts.of(SiteProvider.class, StorePlace.class.getClassLoader()).stream()
+                        .anyMatch(each -> each.scheme().equals(url.scheme()));
+    }
+
+    /** The store, which has to be there, to be looked at; another process may have it open. */
+    public Folder look() {
+        FolderLocator locator = locator();
+        return locator == null ? new ReadOnlyFolder(existing()) : locator.look(text());
+    }
+
+    /** Returns whether there are files of a store, in whatever state. */
+    public boolean isStore() {
+        Path folder = pathIfAny();
+        if (folder == null) {
+            return true;
+        }
+        try {
+            return Files.isDirectory(folder) && isStore(folder);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Who has what in the database of the store. */
+    public List<FolderLocator.Held> held() {
+        FolderLocator locator = locator();
+        if (locator == null) {
+            throw new CannotException(
+                    this + " is a folder. The holder of a folder store is recorded in its file named lock.");
+        }
+        return locator.held(text());
+    }
+
+    /** The objects of a store that several processes share, each with a place of its own; empty if all are in this one. */
+    public Map<Identity, StorePlace> objects() {
+        FolderLocator locator = locator();
+        Map<Identity, StorePlace> objects = new LinkedHashMap<>();
+        if (locator != null) {
+            locator.objects(text())
+                    .forEach((object, place) ->
+                            objects.put(new Identity(object.name(), object.key()), new StorePlace(place)));
+        }
+        return objects;
+    }
+
+    public boolean hasSharedRuns(@Nullable KeyProvider keys) {
+        try (RunStore runs = sharedRuns(keys)) {
+            return runs != null;
+        }
+    }
+
+    /** Opens the workflow runs of a store that several processes share; null for any other store. */
+    @Nullable
+    public RunStore sharedRuns(@Nullable KeyProvider keys) {
+        for (RunStoreLocator each : Parts.of(RunStoreLocator.class, StorePlace.class.getClassLoader())) {
+            RunStore runs = each.locate(text(), keys == null ? new GivenKeys(null) : keys);
+            if (runs != null) {
+                return runs;
+            }
+        }
+        return null;
+    }
+
+    /** The store, which has to be there, to be changed. */
+    public Folder open() {
+        FolderLocator locator = locator();
+        if (locator == null) {
+            return DiskFolder.open(existing());
+        }
+        try (Folder there = locator.look(text())) {
+            return locator.open(text());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A place for a new store. */
+    public Folder create() {
+        FolderLocator locator = locator();
+        return locator == null ? DiskFolder.open(path()) : locator.open(text());
+    }
+
+    /** The folder; null if it is on no disk. */
+    @Nullable
+    public Path pathIfAny() {
+        return locator() == null ? path() : null;
+    }
+
+    /** Returns the folder, or throws if this is a URL. */
+    public Path path() {
+        return location instanceof Location.Local folder ? folder.path() : Locations.path(location.text());
+    }
+
+    private @Nullable FolderLocator locator() {
+        for (FolderLocator each : Parts.of(FolderLocator.class, StorePlace.class.getClassLoader())) {
+            if (each.knows(text())) {
+                return each;
+            }
+        }
+        if (location instanceof Location.Remote url) {
+            throw new CannotException(url + " cannot be opened: "
+                    + switch (url.scheme()) {
+                        case "jdbc" ->
+                            "reknit.jar alone supports no database. Run the reknit launcher of reknit-distribution.";
+                        case "s3", "sftp" ->
+                            "a folder or a jdbc: URL is required. To fetch a shipped store, run: reknit standby SITE --to FOLDER. Backups there need the reknit launcher of reknit-distribution.";
+                        default ->
+                            "a folder or a URL such as jdbc:postgresql://localhost/shop is required. Put ./ before a folder that has a colon in its name.";
+                    });
+        }
+        return null;
+    }
+
+    private Path existing() {
+        Path folder = path();
+        if (!Files.isDirectory(folder)) {
+            throw new CannotException(
+                    Files.exists(folder)
+                            ? folder + " is a file. A store is a folder."
+                            : "There is no folder " + folder + ".");
+        }
+        try {
+            if (!isStore(folder)) {
+                throw new CannotException(folder + " is not a store: " + instead(folder));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return folder;
+    }
+
+    private static boolean isStore(Path folder) throws IOException {
+        return SharedFiles.list(folder).stream().anyMatch(StoreLayout::isData);
+    }
+
+    /** What is there, and the stores one level below, where the user may have meant one of them. */
+    private static String instead(Path folder) throws IOException {
+        String ofCluster = ClusterFiles.instead(folder);
+        if (ofCluster != null) {
+            return ofCluster;
+        }
+        List<Path> files;
+        try (Stream<Path> all = Files.list(folder)) {
+            files = all.sorted().toList();
+        }
+        if (files.stream().anyMatch(each -> each.getFileName().toString().matches("term-\\d+"))) {
+            return "a store is shipped there. Check it with reknit takeover --dry-run, or fetch it with reknit standby.";
+        }
+        List<String> stores = new ArrayList<>();
+        for (Path each : files) {
+            if (Files.isDirectory(each) && Files.isReadable(each) && isStore(each)) {
+                stores.add(Texts.argument(each.toString()));
+            }
+        }
+        if (!stores.isEmpty()) {
+            return "it has neither a journal nor checkpoints. There "
+                    + (stores.size() == 1 ? "is one in " : "are some in ") + String.join(", ", stores) + ".";
+        }
+        return files.stream().allMatch(each -> each.endsWith("lock"))
+                ? "it is empty."
+                : "it has neither a journal nor checkpoints.";
+    }
+
+    @Override
+    public String toString() {
+        return location.toString();
+    }
+}

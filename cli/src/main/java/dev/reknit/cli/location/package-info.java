@@ -1,0 +1,8 @@
+/**
+ * Parses and opens the stores, repositories, sites and keys that arguments name. Start reading at
+ * {@link dev.reknit.cli.location.StorePlace}.
+ */
+@NullMarked
+package dev.reknit.cli.location;
+
+import org.jspecify.annotations.NullMarked;

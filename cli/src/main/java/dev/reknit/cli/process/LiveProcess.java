@@ -1,0 +1,221 @@
+package dev.reknit.cli.process;
+
+import com.sun.tools.attach.AttachNotSupportedException;
+import com.sun.tools.attach.VirtualMachine;
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.runtime.durable.StoreMXBean;
+import dev.reknit.runtime.jmx.ReknitMXBean;
+import dev.reknit.runtime.reliability.Lifetimes;
+import dev.reknit.workflow.internal.WorkflowsMXBean;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.RuntimeMXBean;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import javax.management.Attribute;
+import javax.management.JMException;
+import javax.management.JMX;
+import javax.management.MBeanServerConnection;
+import javax.management.MalformedObjectNameException;
+import javax.management.ObjectName;
+import javax.management.remote.JMXConnector;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
+import org.jspecify.annotations.Nullable;
+
+/** A running program, over its local JMX connector, which is started in it if need be. */
+public final class LiveProcess implements AutoCloseable {
+    private static final String COUNTING = "CountingSuccesses";
+
+    private final long pid;
+    private final JMXConnector connector;
+
+    private LiveProcess(long pid, JMXConnector connector) {
+        this.pid = pid;
+        this.connector = connector;
+    }
+
+    /** Connects to a process of the same user on this machine; so what it sends is trusted. */
+    @SuppressWarnings("BanJNDI")
+    public static LiveProcess of(long pid) throws IOException {
+        try {
+            VirtualMachine machine = VirtualMachine.attach(Long.toString(pid));
+            try {
+                String address = machine.startLocalManagementAgent();
+                return new LiveProcess(pid, JMXConnectorFactory.connect(new JMXServiceURL(address)));
+            } finally {
+                machine.detach();
+            }
+        } catch (AttachNotSupportedException | IOException e) {
+            throw new CannotException("Cannot attach to process " + pid + ": " + e.getMessage()
+                    + ". It has to be a running JVM of the same user on this machine.");
+        }
+    }
+
+    /**
+     * The beans of a type, by what they stand for: the class and the method, or the name that they were given.
+     *
+     * @param attributes which to read; what a bean of another release does not have is empty
+     */
+    public Map<String, List<String>> beans(String type, String... attributes) throws IOException {
+        Map<String, List<String>> beans = new TreeMap<>();
+        MBeanServerConnection connection = connector.getMBeanServerConnection();
+        for (Map.Entry<String, ObjectName> each : BeanSubjects.of(named(connection, "dev.reknit:type=" + type + ",*"))
+                .entrySet()) {
+            List<String> values = new ArrayList<>();
+            for (String attribute : attributes) {
+                values.add(read(connection, each.getValue(), attribute));
+            }
+            beans.put(each.getKey(), values);
+        }
+        return beans;
+    }
+
+    /** All that there is as JSON; empty if the program has an earlier release of Reknit. */
+    public String program() throws IOException {
+        MBeanServerConnection connection = connector.getMBeanServerConnection();
+        for (ObjectName each : named(connection, "dev.reknit:type=Runtime,*")) {
+            return read(connection, each, "Program");
+        }
+        return "";
+    }
+
+    /** How often what the program has failed; empty if it has an earlier release of Reknit. */
+    public List<Lifetimes> lifetimes(@Nullable Long lastMinutes) throws IOException {
+        MBeanServerConnection connection = connector.getMBeanServerConnection();
+        List<Lifetimes> found = new ArrayList<>();
+        for (ObjectName each : named(connection, "dev.reknit:type=Runtime,*")) {
+            try {
+                ReknitMXBean runtime = JMX.newMXBeanProxy(connection, each, ReknitMXBean.class);
+                (lastMinutes == null ? runtime.getLifetimes() : runtime.lifetimesOfLast(lastMinutes))
+                        .forEach((subject, seen) -> found.add(new Lifetimes(
+                                subject, seen[0], seen[1], seen[2], seen[3], (int) seen[4], (int) seen[5])));
+            } catch (RuntimeException earlier) {
+                return List.of();
+            }
+        }
+        found.sort(Comparator.comparing(Lifetimes::subject));
+        return found;
+    }
+
+    /**
+     * Calls an operation of a bean.
+     *
+     * @param subject what it stands for, as {@link #beans} names it
+     */
+    public void operate(String type, String subject, String operation) throws IOException {
+        MBeanServerConnection connection = connector.getMBeanServerConnection();
+        Map<String, ObjectName> beans = BeanSubjects.of(named(connection, "dev.reknit:type=" + type + ",*"));
+        ObjectName bean = beans.get(subject);
+        if (bean == null) {
+            throw new CannotException("Process " + pid + " has no " + type + " " + subject + ". "
+                    + (beans.isEmpty() ? "It has none" : "It has: " + String.join(", ", beans.keySet())) + ".");
+        }
+        try {
+            connection.invoke(bean, operation, new Object[0], new String[0]);
+        } catch (JMException failure) {
+            throw new CannotException("Process " + pid + " failed to run the command: " + failure.getMessage());
+        }
+    }
+
+    /**
+     * Has calls that succeed at once counted, or no longer.
+     *
+     * @return whether that is a change
+     */
+    public boolean countSuccesses(boolean on) throws IOException {
+        MBeanServerConnection connection = connector.getMBeanServerConnection();
+        for (ObjectName each : named(connection, "dev.reknit:type=Runtime,*")) {
+            if (!read(connection, each, COUNTING).equals(Boolean.toString(on))) {
+                try {
+                    connection.setAttribute(each, new Attribute(COUNTING, on));
+                    return true;
+                } catch (JMException | RuntimeException older) {
+                    return false;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** The number of the latest event, followed by a line for each event after another one. */
+    public List<String> eventsAfter(long number) throws IOException {
+        MBeanServerConnection connection = connector.getMBeanServerConnection();
+        for (ObjectName each : named(connection, "dev.reknit:type=Runtime,*")) {
+            try {
+                Object lines = connection.invoke(
+                        each, "eventsAfter", new Object[] {number}, new String[] {long.class.getName()});
+                return List.of((String[]) lines);
+            } catch (JMException | RuntimeException older) {
+                break;
+            }
+        }
+        throw new CannotException("Process " + pid
+                + " publishes no events. It needs this release of Reknit, and a guarded method that was called.");
+    }
+
+    private static Set<ObjectName> named(MBeanServerConnection connection, String pattern) throws IOException {
+        try {
+            return connection.queryNames(new ObjectName(pattern), null);
+        } catch (MalformedObjectNameException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static String read(MBeanServerConnection connection, ObjectName bean, String attribute) throws IOException {
+        try {
+            Object value = connection.getAttribute(bean, attribute);
+            return value instanceof Object[] several
+                    ? Arrays.stream(several).map(String::valueOf).collect(Collectors.joining(", "))
+                    : String.valueOf(value);
+        } catch (JMException | RuntimeException missing) {
+            return "";
+        }
+    }
+
+    public Map<String, String> systemProperties() throws IOException {
+        return ManagementFactory.getPlatformMXBean(connector.getMBeanServerConnection(), RuntimeMXBean.class)
+                .getSystemProperties();
+    }
+
+    /** The stores of the program by name. */
+    public Map<String, StoreMXBean> stores() throws IOException {
+        Map<String, StoreMXBean> stores = storesIfAny();
+        if (stores.isEmpty()) {
+            throw new CannotException("Process " + pid + " has no store of durable objects open.");
+        }
+        return stores;
+    }
+
+    /** As {@link #stores}, but empty if there is none. */
+    public Map<String, StoreMXBean> storesIfAny() throws IOException {
+        return proxies("Store", StoreMXBean.class);
+    }
+
+    /** Returns the workflow runs by store. */
+    public Map<String, WorkflowsMXBean> workflows() throws IOException {
+        Map<String, WorkflowsMXBean> stores = proxies("Workflows", WorkflowsMXBean.class);
+        stores.replaceAll((store, bean) -> OlderRunsBean.tolerating(bean));
+        return stores;
+    }
+
+    /** The beans of a type, by what they stand for. */
+    public <T> Map<String, T> proxies(String type, Class<T> beanInterface) throws IOException {
+        Map<String, T> beans = new TreeMap<>();
+        MBeanServerConnection connection = connector.getMBeanServerConnection();
+        BeanSubjects.of(named(connection, "dev.reknit:type=" + type + ",*"))
+                .forEach((name, bean) -> beans.put(name, JMX.newMXBeanProxy(connection, bean, beanInterface)));
+        return beans;
+    }
+
+    @Override
+    public void close() throws IOException {
+        connector.close();
+    }
+}

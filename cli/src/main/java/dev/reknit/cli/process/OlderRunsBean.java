@@ -1,0 +1,35 @@
+package dev.reknit.cli.process;
+
+import dev.reknit.workflow.internal.WorkflowsMXBean;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.lang.reflect.UndeclaredThrowableException;
+import javax.management.ReflectionException;
+import org.jspecify.annotations.Nullable;
+
+/** Uses the default method for an operation that the application's version of Reknit does not have. */
+record OlderRunsBean(WorkflowsMXBean remote) implements InvocationHandler {
+    static WorkflowsMXBean tolerating(WorkflowsMXBean remote) {
+        return (WorkflowsMXBean) Proxy.newProxyInstance(
+                WorkflowsMXBean.class.getClassLoader(),
+                new Class<?>[] {WorkflowsMXBean.class},
+                new OlderRunsBean(remote));
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] arguments)
+            throws Throwable {
+        try {
+            return method.invoke(remote, arguments);
+        } catch (InvocationTargetException failure) {
+            if (method.isDefault()
+                    && failure.getCause() instanceof UndeclaredThrowableException undeclared
+                    && undeclared.getCause() instanceof ReflectionException) {
+                return InvocationHandler.invokeDefault(proxy, method, arguments);
+            }
+            throw failure.getTargetException();
+        }
+    }
+}

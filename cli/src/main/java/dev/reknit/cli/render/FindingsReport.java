@@ -1,0 +1,81 @@
+package dev.reknit.cli.render;
+
+import dev.reknit.cli.inspect.Findings;
+import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.Verification;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/** Renders the result of checking a store, as text or as maps for JSON. */
+public final class FindingsReport {
+    private FindingsReport() {}
+
+    /** {@code journal from position 1 to 13; 4 checkpoints intact}. */
+    public static String summary(Verification found) {
+        String log =
+                found.first() == 0 ? "no journal" : "journal from position " + found.first() + " to " + found.last();
+        int count = found.snapshots().size();
+        return log + "; " + (count == 1 ? "1 checkpoint" : count + " checkpoints") + " intact";
+    }
+
+    public static void print(Findings findings, StorePlace place, PrintWriter out) {
+        Verification found = findings.verification();
+        out.println(summary(found));
+        for (Flaw each : found.flaws()) {
+            out.println((each.kind() == Flaw.Kind.TORN ? "torn     " : "DAMAGED  ") + each.file() + ", byte "
+                    + each.offset() + ": " + each.text());
+        }
+        findings.missing().forEach(each -> out.println("MISSING  " + each.file() + ": " + each.text()));
+        findings.lost().forEach(each -> out.println("LOST     " + Texts.object(each) + " cannot be recovered"));
+        findings.gaps().forEach(each -> out.println("GAP      " + each));
+        if (findings.isDamaged()) {
+            out.println("The store is damaged. Restore a backup, or discard the damaged data: reknit repair "
+                    + Texts.argument(place.toString()));
+        } else if (found.flaws().isEmpty()) {
+            out.println("Nothing is wrong.");
+        } else {
+            out.println("The store truncates this when it opens; if it is in use, this may be a write in progress.");
+        }
+        if (findings.unknown() != null && !found.isDamaged()) {
+            out.println("Whether a checkpoint is missing or an object is lost is not known: " + findings.unknown());
+        }
+    }
+
+    public static Map<String, Object> asMap(Findings findings) {
+        Map<String, Object> map = asMap(findings.verification());
+        map.put("damaged", findings.isDamaged());
+        map.put(
+                "missing",
+                findings.missing().stream().map(FindingsReport::asMap).toList());
+        map.put("lost", findings.lost().stream().map(Texts::object).toList());
+        map.put("gaps", findings.gaps());
+        if (findings.unknown() != null) {
+            map.put("unknown", findings.unknown());
+        }
+        return map;
+    }
+
+    public static Map<String, Object> asMap(Verification found) {
+        Map<String, Object> map = new LinkedHashMap<>();
+        map.put("damaged", found.isDamaged());
+        map.put("first", found.first());
+        map.put("last", found.last());
+        map.put("checkpoints", found.snapshots().stream().map(Snapshot::number).toList());
+        map.put("flaws", found.flaws().stream().map(FindingsReport::asMap).toList());
+        return map;
+    }
+
+    private static Map<String, Object> asMap(Flaw flaw) {
+        Map<String, Object> map = new LinkedHashMap<>();
+        map.put("kind", flaw.kind().name().toLowerCase(Locale.ROOT));
+        map.put("file", flaw.file());
+        map.put("offset", flaw.offset());
+        map.put("text", flaw.text());
+        return map;
+    }
+}

@@ -1,0 +1,145 @@
+package dev.reknit.cli.render;
+
+import dev.reknit.cli.inspect.LogEvent;
+import dev.reknit.cli.state.StateLine;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.journal.UnitRecord;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/** Prints what the log says, a line for each event: its position, time, object, and the call. */
+public final class LogText {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
+    private static final String NO_TIME = " ".repeat("2026-11-21T21:00:00.000Z".length());
+
+    private static final int MAX_CHANGES = 12;
+
+    private final PrintWriter out;
+    private final int digits;
+    private boolean printedAny;
+
+    /**
+     * Creates one.
+     *
+     * @param last the last position of the log
+     */
+    public LogText(PrintWriter out, long last) {
+        this.out = out;
+        this.digits = Long.toString(last).length();
+    }
+
+    public boolean printedAny() {
+        return printedAny;
+    }
+
+    public void print(LogEvent event) {
+        printedAny = true;
+        String position = Long.toString(event.position());
+        String time = event instanceof LogEvent.Call call
+                ? TIME.format(call.time())
+                : event instanceof LogEvent.Unit unit
+                        ? TIME.format(Instant.ofEpochMilli(unit.unit().millis()))
+                        : event instanceof LogEvent.Commit commit ? TIME.format(commit.time()) : NO_TIME;
+        out.println(" ".repeat(digits - position.length()) + position + "  " + time + "  " + text(event));
+        List<LogEvent.Changed> objects = event instanceof LogEvent.Commit commit
+                ? commit.objects()
+                : event instanceof LogEvent.Unit unit ? unit.objects() : List.of();
+        for (LogEvent.Changed each : objects) {
+            print(each, " ".repeat(digits + 4) + (objects.size() > 1 ? Texts.object(each.identity()) + " " : ""));
+        }
+    }
+
+    private void print(LogEvent.Changed object, String prefix) {
+        List<LogEvent.Change> changes = Objects.requireNonNullElse(object.changes(), List.of());
+        changes.stream().limit(MAX_CHANGES).forEach(each -> out.println(prefix + Texts.plain(text(each))));
+        if (changes.size() > MAX_CHANGES) {
+            out.println(prefix + "… " + (changes.size() - MAX_CHANGES) + " more; --json has all");
+        }
+        if (!object.unreadable().isEmpty()) {
+            out.println(prefix + "the changes cannot be read: " + object.unreadable());
+        }
+    }
+
+    private static String text(LogEvent.Change change) {
+        String sign = switch (change.operation()) {
+            case SET -> "~ ";
+            case ADD -> "+ ";
+            case REMOVE -> "- ";
+        };
+        String path = change.path().isEmpty() ? "whole state" : change.path();
+        return sign + path + (change.value() == null ? "" : " = " + StateLine.ofValue(change.value()));
+    }
+
+    private static String names(List<LogEvent.Changed> objects) {
+        return objects.stream().map(each -> Texts.object(each.identity())).collect(Collectors.joining(", "));
+    }
+
+    private static String text(LogEvent event) {
+        if (event instanceof LogEvent.Removal removal) {
+            return Texts.object(removal.object()) + " is removed";
+        }
+        if (event instanceof LogEvent.Run run) {
+            return text(run);
+        }
+        if (event instanceof LogEvent.Unit unit) {
+            return text(unit);
+        }
+        if (event instanceof LogEvent.Commit commit) {
+            return names(commit.objects()) + " "
+                    + (commit.method() == null ? "(no journaled call)" : Texts.plain(commit.method()))
+                    + (commit.arguments() == null ? "" : StateLine.of(commit.arguments()));
+        }
+        String object = event.object() == null ? "an unknown object" : Texts.object(event.object());
+        if (event instanceof LogEvent.Abort abort) {
+            return object + ": the call at " + abort.call() + " was rolled back";
+        }
+        LogEvent.Call call = (LogEvent.Call) event;
+        String method = call.method() == null ? "a call" : Texts.plain(call.method());
+        String version = call.version() > 1 ? " version " + call.version() : "";
+        String arguments = call.arguments() == null ? " (" + call.unreadable() + ")" : StateLine.of(call.arguments());
+        String mark = call.mark() == null ? "" : "  rolled back: mark at " + call.mark();
+        return object + " " + method + version + arguments + mark;
+    }
+
+    private static String text(LogEvent.Unit event) {
+        UnitRecord unit = event.unit();
+        String stores = String.join(", ", unit.stores());
+        String objects = names(event.objects());
+        return "atomic " + Texts.plain(unit.method()) + ": " + objects
+                + switch (unit.kind()) {
+                    case DECIDED -> stores.isEmpty() ? "" : "; and objects in " + stores;
+                    case PREPARED -> "  prepared; store " + stores + " decides";
+                    case FINISHED -> "  committed, as store " + stores + " has decided";
+                    case DROPPED -> "  rolled back";
+                };
+    }
+
+    private static String text(LogEvent.Run run) {
+        String before = run.failures() == 0
+                ? ""
+                : run.failures() == 1
+                        ? "; 1 before did not shut down cleanly"
+                        : "; " + run.failures() + " before did not shut down cleanly";
+        if (!run.began()) {
+            return "the run shut down cleanly; all runs took " + time(run.millis());
+        }
+        return run.afterFailure()
+                ? "a run began, after one that did not shut down cleanly" + (run.failures() > 1 ? before : "")
+                : "a run began" + before;
+    }
+
+    private static String time(long millis) {
+        Duration all = Duration.ofMillis(millis);
+        if (all.toMinutes() == 0) {
+            return all.toSeconds() + " s";
+        }
+        return all.toHours() == 0 ? all.toMinutes() + " min" : all.toHours() + " h " + all.toMinutesPart() + " min";
+    }
+}

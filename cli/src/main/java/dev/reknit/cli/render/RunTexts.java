@@ -1,0 +1,71 @@
+package dev.reknit.cli.render;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.RunReader;
+import dev.reknit.workflow.internal.RunReader.Activity;
+import dev.reknit.workflow.internal.RunReader.Report;
+import dev.reknit.workflow.internal.RunReader.Run;
+import dev.reknit.workflow.internal.RunReader.Summary;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Says what a run is doing or why it has stopped, for the command line and the console. */
+public final class RunTexts {
+    private RunTexts() {}
+
+    /** Returns the situation of a run, with times in the given format. */
+    public static String detail(Summary summary, LongFunction<String> time) {
+        Run run = summary.run();
+        if (run.state().hasEnded() || run.state() == RunState.BLOCKED) {
+            return withMessage(run.reason(), summary);
+        }
+        String due = time.apply(run.due());
+        boolean waiting = run.state() == RunState.WAITING;
+        String until = waiting ? "until " + due : "";
+        String activity = switch (summary.activity()) {
+            case QUEUED -> "queued since " + due;
+            case STRANDED -> "has no live owner";
+            case SLEEPING -> waiting ? until : "in a sleep";
+            case RECEIVING -> ("for the message " + summary.step() + " " + until).strip();
+            case RETRYING ->
+                "attempt " + summary.attempt() + " of " + summary.step() + " has failed"
+                        + (waiting ? ", next " + due : "");
+            case EXECUTING, NONE -> until;
+        };
+        return Stream.of(
+                        run.cancelled() ? "cancellation requested" : "",
+                        activity,
+                        summary.stepSince() == 0
+                                ? ""
+                                : "in " + summary.step() + " since " + time.apply(summary.stepSince()),
+                        summary.owner().isEmpty() ? "" : "in " + summary.owner(),
+                        summary.activity() == Activity.RETRYING ? exception(summary) : "")
+                .filter(each -> !each.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Returns the class and message of the latest exception. */
+    static String exception(Summary summary) {
+        return withMessage(summary.error(), summary);
+    }
+
+    private static String withMessage(String text, Summary summary) {
+        return summary.message().isEmpty() ? text : text + ": " + summary.message();
+    }
+
+    /** Returns the report of a run, or fails with a message that names the run. */
+    public static Report report(RunReader runs, String name, String key) {
+        Report report = runs.report(name, key);
+        if (report == null) {
+            throw new CannotException("There is no run " + label(name, key) + ". It may have ended and expired.");
+        }
+        return report;
+    }
+
+    public static String label(String name, String key) {
+        return Texts.plain(name) + " " + Texts.quoted(key);
+    }
+}

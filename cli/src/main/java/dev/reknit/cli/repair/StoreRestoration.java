@@ -1,0 +1,152 @@
+package dev.reknit.cli.repair;
+
+import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.inspect.Checkpoint;
+import dev.reknit.cli.inspect.Findings;
+import dev.reknit.cli.inspect.PointInTime;
+import dev.reknit.cli.location.Scratch;
+import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.render.WorkProgress;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.backup.Backup;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.StoreBackups.Moment;
+import dev.reknit.runtime.durable.StoreRestore;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.store.DiskFolder;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.StoreCopy;
+import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.StoreView;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts a store of durable objects back, or one of them, and verifies it.
+ *
+ * @param backup what is restored; the newest if there is a moment
+ * @param at null for what the backup has
+ * @param object null for all
+ */
+public record StoreRestoration(
+        StoreRestore restore,
+        Backup backup,
+        @Nullable PointInTime at,
+        @Nullable Predicate<Identity> object,
+        @Nullable KeyProvider keys) {
+
+    /** Each byte is written, verified, and read for the objects. */
+    private static final int PASSES = 4;
+
+    /**
+     * What was done.
+     *
+     * @param objects empty if it was the whole store
+     * @param warnings what may be missing
+     * @param lastCall the time of the newest call in the log, after a point-in-time restore of the whole store
+     */
+    public record Done(
+            long position,
+            List<String> objects,
+            List<String> warnings,
+            @Nullable Instant lastCall) {}
+
+    /** Restores into a temporary copy of the destination. */
+    public Done rehearse(StorePlace place, boolean replace, WorkProgress progress, Consumer<String> changes)
+            throws IOException {
+        List<Done> done = new ArrayList<>();
+        Scratch.with(scratch -> {
+            boolean exists = replace && place.isStore();
+            if (exists && (object != null || isBehindTheBackups())) {
+                try (Folder from = place.look();
+                        Folder to = DiskFolder.open(scratch)) {
+                    StoreCopy.make(from, to);
+                }
+            }
+            done.add(run(new StorePlace(scratch), replace, progress));
+            changes.accept(
+                    !exists
+                            ? "create a store in " + place
+                            : (object == null ? "replace the store in " : "replace these objects in ") + place);
+        });
+        return done.get(0);
+    }
+
+    private @Nullable Instant lastCall(Folder folder) {
+        LongAccumulator millis = new LongAccumulator(Math::max, 0);
+        try (StoreView store = StoreView.of(folder, keys)) {
+            store.read(store.first(), (position, type, data) -> millis.accumulate(RecordType.millis(type, data)));
+        }
+        return millis.get() == 0 ? null : Instant.ofEpochMilli(millis.get());
+    }
+
+    public Done run(StorePlace place, boolean replace, WorkProgress progress) throws IOException {
+        List<String> warnings = new ArrayList<>();
+        try (Folder folder = progress.of(place.create(), PASSES * backup.bytes())) {
+            if (object == null
+                    && isBehindTheBackups()
+                    && replace
+                    && StoreView.of(folder, null).durable() > backup.position()) {
+                throw new CannotException("The newest backup is of " + Checkpoint.text(backup.ended())
+                        + ", and the store has later records, which would be lost. Back it up first, with reknit backup; or give --backup "
+                        + backup.number() + ".");
+            }
+            List<Identity> objects = put(folder);
+            Findings found = Findings.of(folder, keys);
+            if (found.isDamaged()) {
+                throw new CannotException("The restored store is damaged: "
+                        + found.damage().get(0) + ". Try an earlier backup; to list them, run: reknit backups");
+            }
+            restore.uncertain()
+                    .forEach(
+                            each -> warnings.add(
+                                    "A checkpoint of " + Texts.object(each)
+                                            + " is in no backup: its journaled calls are there, other changes since the backup before may not be."));
+            return new Done(
+                    found.verification().last(),
+                    objects.stream().map(Texts::object).toList(),
+                    warnings,
+                    at != null && object == null && found.unknown() == null ? lastCall(folder) : null);
+        }
+    }
+
+    /** Whether a time is asked for of which no backup knows. */
+    public boolean isBehindTheBackups() {
+        return at != null && at.position() == Long.MAX_VALUE && at.end().isAfter(backup.ended());
+    }
+
+    private List<Identity> put(Folder folder) {
+        Moment moment = at == null ? Moment.of(backup) : new Moment(at.end(), at.position());
+        if (object != null) {
+            return restore.one(object, moment, folder);
+        }
+        long unused = at == null ? restore.all(backup, folder) : restore.all(moment, folder);
+        return List.of();
+    }
+
+    /** A folder with other things than a store is never emptied. */
+    public static void checkIsFree(@Nullable Path folder, boolean replace) throws IOException {
+        if (folder == null || !Files.exists(folder)) {
+            return;
+        }
+        boolean isStore = new StorePlace(folder).isStore();
+        try (var files = Files.list(folder)) {
+            if (files.anyMatch(each -> isStore
+                            || !(each.endsWith(StoreLayout.LOST_AND_FOUND)
+                                    || StoreLayout.isOwn("" + each.getFileName())))
+                    && !(isStore && replace)) {
+                throw new CannotException("There is something in " + folder + ". Name a new or empty folder"
+                        + (isStore ? ", or give --replace." : "."));
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package dev.reknit.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.cli.Calling;
+import dev.reknit.cli.Shelf;
+import java.io.BufferedReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What the commands say of a running program, and do in it. */
+@Timeout(120)
+@Tag("integration")
+class LiveCommandsTest {
+    private static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    @Test
+    void breakerOfARunningProgram_isForced_andEventsTellOfIt() throws Exception {
+        Process program = new ProcessBuilder(
+                        JAVA, "-cp", System.getProperty("java.class.path"), Calling.class.getName())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try (BufferedReader output = program.inputReader(StandardCharsets.UTF_8)) {
+            assertThat(output.readLine()).isEqualTo("ready");
+            long pid = program.pid();
+            while (Shelf.run("breaker", pid, "Calling.prices", "reset").code() != 0) {
+                assertThat(program.isAlive()).isTrue();
+            }
+            assertThat(Shelf.run("events", pid).out()).isEmpty();
+
+            assertThat(Shelf.run("breaker", pid, "Calling.prices", "open").out())
+                    .isEqualTo("Calling.prices FORCED_OPEN\n");
+            assertThat(Shelf.run("events", pid).out())
+                    .contains(" WARN circuitbreaker - ", "code=CIRCUIT_BREAKER_FORCED", "Calling.prices");
+            assertThat(Shelf.run("breaker", pid, "Other.prices", "open").err())
+                    .contains("has no CircuitBreaker Other.prices. It has: Calling.prices.");
+            assertThat(Shelf.run("top", pid, "--times", 1).out())
+                    .startsWith("METHOD")
+                    .contains("Calling.prices");
+        } finally {
+            program.getOutputStream().close();
+            program.waitFor();
+        }
+    }
+}
