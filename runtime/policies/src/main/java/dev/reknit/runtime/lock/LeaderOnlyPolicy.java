@@ -14,16 +14,18 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.metrics.Catalogue;
 import dev.reknit.runtime.time.Nanos;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Has attempts do nothing where another program leads. */
+/** Skips attempts unless this process is the leader. */
 final class LeaderOnlyPolicy implements Policy {
     private final LeaderOnly leader;
     private final Guarded method;
     private final Environment environment;
     private final long minHoldNanos;
+    private final TransactionWatch spring;
 
-    /** What the latest attempt had; null if another program led. */
+    /** The lease of the latest attempt; null if that was skipped. */
     private volatile @Nullable Lease latest;
 
     LeaderOnlyPolicy(LeaderOnly leader, PlanContext context) {
@@ -32,6 +34,7 @@ final class LeaderOnlyPolicy implements Policy {
         this.method = context.method();
         this.environment = context.environment();
         this.minHoldNanos = Nanos.of(leader.minHold(), leader.minHoldUnit());
+        this.spring = SpringTransactions.of(method.site().owner().getClassLoader());
         context.meters().gauge(Catalogue.LEADER, this::leads);
     }
 
@@ -50,12 +53,12 @@ final class LeaderOnlyPolicy implements Policy {
         return Admission.DETOUR;
     }
 
-    /** Null if another program leads, or nobody can tell. */
-    private @Nullable Lease lease() {
+    /** Returns null if another process leads, or the lock store cannot be used. */
+    private @Nullable Lease acquire() {
         try {
             return LeaseRegistry.of(environment)
                     .leadership(leader.value(), method.site().owner().getClassLoader())
-                    .lease(minHoldNanos);
+                    .acquire(minHoldNanos);
         } catch (RuntimeException unusable) {
             environment.publish(new LeaseEvent.Troubled(
                     "leader " + leader.value(),
@@ -68,41 +71,74 @@ final class LeaderOnlyPolicy implements Policy {
 
     @Override
     public Layer around(Run run, long ticket) {
-        return new Layer() {
-            private @Nullable Lease lease;
-
-            @Override
-            public Invoker within(Invoker attempt) {
-                Lease leading = lease();
-                lease = leading;
-                latest = leading;
-                return leading == null ? (self, arguments) -> null : under(leading, attempt);
-            }
-
-            @Override
-            public long after() {
-                String lost = lease == null ? null : lease.whyLost();
-                if (lost != null) {
-                    run.fail(new LockedException(
-                            name(),
-                            "LeaderOnly(\"" + leader.value() + "\") on " + method.site()
-                                    + ": leadership was lost while the method ran: " + lost
-                                    + ". Another leader may have run at the same time",
-                            run.failure()));
-                }
-                return PASS;
-            }
-        };
+        return new LeaderLayer(run);
     }
 
-    private static Invoker under(Lease lease, Invoker attempt) {
-        return (self, arguments) -> {
-            lease.enter();
-            try {
-                return CoroutineLease.attach(lease, attempt.invoke(self, arguments));
-            } finally {
-                lease.leave();
+    /** Holds a reference to the lease during each attempt. */
+    private final class LeaderLayer implements Layer {
+        private final Run run;
+        private @Nullable Lease held;
+
+        LeaderLayer(Run run) {
+            this.run = run;
+        }
+
+        @Override
+        public @Nullable CompletionStage<?> before() {
+            held = acquire();
+            latest = held;
+            return null;
+        }
+
+        @Override
+        public Invoker within(Invoker attempt) {
+            Lease lease = held;
+            if (lease == null || lease.whyLost() != null) {
+                return (self, arguments) -> null;
             }
-        };
+            return (self, arguments) -> {
+                lease.enter();
+                try {
+                    return CoroutineLease.attach(lease, attempt.invoke(self, arguments));
+                } finally {
+                    lease.leave();
+                    if (!method.asynchronous()) {
+                        lease.keepForTransactions(spring, environment);
+                    }
+                }
+            };
+        }
+
+        @Override
+        public long after() {
+            Lease lease = held;
+            held = null;
+            if (lease == null) {
+                return PASS;
+            }
+            String lost = lease.whyLost();
+            lease.release();
+            if (lost != null) {
+                run.fail(new LockedException(
+                        name(),
+                        "LeaderOnly(\"" + leader.value() + "\") on " + method.site()
+                                + ": leadership was lost while the method ran: " + lost
+                                + ". Another leader may have run at the same time",
+                        run.failure()));
+            }
+            return PASS;
+        }
+
+        @Override
+        public boolean holdsPermit() {
+            return true;
+        }
+
+        @Override
+        public @Nullable Runnable abandoned() {
+            Lease lease = held;
+            held = null;
+            return lease == null ? null : lease::release;
+        }
     }
 }

@@ -2,24 +2,40 @@ package dev.reknit.runtime.lock;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.RuntimeCode;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Whether this program leads something. Once it does, that is so until it ends, or cannot renew its lease. */
+/**
+ * The leader election for one name, as this process sees it. A leader keeps its lease until it shuts down or fails to
+ * renew it.
+ *
+ * <p>The lease is reference-counted: the leadership holds one reference, and each running call another. It is renewed
+ * until the last reference is released, so no successor starts beside a call that outlasts the shutdown. Thread-safe.
+ */
 final class Leadership implements AutoCloseable {
-    private static final int RENEWALS = 3;
+    /** A follower asks the store at most this often in the length of a lease. */
+    private static final int REQUESTS_PER_LEASE = 3;
 
-    /** How long nobody asks again who leads, where leases last as long as programs. */
+    /** The interval between a follower's requests if leases do not expire. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final String name;
     private final LeaseStore store;
     private final Environment environment;
-    private volatile @Nullable Lease lease;
-    private volatile @Nullable Renewal renewal;
+    private volatile @Nullable Term term;
     private boolean asked;
     private long askedNanos;
+
+    /** One period of leadership. */
+    private record Term(Lease lease, Renewal renewal, AtomicBoolean resigned) {
+        /** Releases the leadership's own reference. Idempotent. */
+        void resign() {
+            if (!resigned.getAndSet(true)) {
+                lease.release();
+            }
+        }
+    }
 
     Leadership(String name, LeaseStore store, Environment environment) {
         this.name = name;
@@ -27,31 +43,49 @@ final class Leadership implements AutoCloseable {
         this.environment = environment;
     }
 
-    /** Returns the lease of this process, held for at least some time; null if it does not lead. */
+    /**
+     * Returns the lease for one call, which has to {@linkplain Lease#release release} it; null if this process does not
+     * lead.
+     *
+     * @param minHoldNanos how long from now no other process may lead
+     */
     @Nullable
-    Lease lease(long minHoldNanos) {
-        Lease known = lease;
-        Lease leading = known != null && known.whyLost() == null ? known : ask();
-        if (leading != null && minHoldNanos > 0) {
-            Objects.requireNonNull(renewal).holdFor(minHoldNanos);
+    Lease acquire(long minHoldNanos) {
+        Term known = term;
+        Term leading = retain(known) ? known : elect();
+        if (leading == null) {
+            return null;
         }
-        return leading;
+        try {
+            if (minHoldNanos > 0) {
+                leading.renewal.holdFor(minHoldNanos);
+            }
+            return leading.lease;
+        } catch (RuntimeException | Error notRecorded) {
+            leading.lease.release();
+            throw notRecorded;
+        }
     }
 
-    private synchronized @Nullable Lease ask() {
-        Lease known = lease;
-        if (known != null && known.whyLost() == null) {
+    private static boolean retain(@Nullable Term term) {
+        return term != null && term.lease.whyLost() == null && term.lease.retain();
+    }
+
+    /** Returns a term whose lease is retained for the caller, or null. */
+    private synchronized @Nullable Term elect() {
+        Term known = term;
+        if (retain(known)) {
             return known;
         }
         long length = store.length().toNanos();
         long now = environment.clock().nanoTime();
-        if (asked && now - askedNanos < (length == 0 ? PAUSE_NANOS : length / RENEWALS)) {
+        if (asked && now - askedNanos < (length == 0 ? PAUSE_NANOS : length / REQUESTS_PER_LEASE)) {
             return null;
         }
         asked = true;
         try {
             if (known != null) {
-                resign(known, Objects.requireNonNull(renewal));
+                known.resign();
             }
             LeaseStore.Answer answer =
                     store.take(name, LeaseRegistry.of(environment).seen(name));
@@ -67,41 +101,31 @@ final class Leadership implements AutoCloseable {
         }
     }
 
-    private Lease begin(long token, long untilNanos, boolean isForGood) {
-        Lease begun = new Lease(name, token, environment.clock(), untilNanos, isForGood);
-        if (renewal != null) {
-            renewal.stop();
-        }
-        Renewal started = new Renewal(begun, store, environment);
-        // The store may still count a lost lease as held.
-        started.whenLost(() -> begun.whenUnused(() -> {
-            var unused = environment.scheduler().schedule(0, () -> resign(begun, started));
-        }));
-        started.start();
-        renewal = started;
-        lease = begun;
+    private Term begin(long token, long untilNanos, boolean neverExpires) {
+        Lease lease = new Lease(name, token, environment.clock(), untilNanos, neverExpires);
+        Renewal renewal = new Renewal(lease, store, environment);
+        Term begun = new Term(lease, renewal, new AtomicBoolean());
+        lease.whenFree(() -> {
+            String unused = renewal.release();
+        });
+        boolean unused = lease.retain();
+        // The store may still count a lost lease as held. The callback holds a monitor, so it must not ask the store.
+        renewal.whenLost(() -> {
+            var scheduled = environment.scheduler().schedule(0, begun::resign);
+        });
+        renewal.start();
+        term = begun;
         environment.publish(new LeaseEvent.Leading(name, token));
         return begun;
     }
 
-    /** Lets another program lead at once, unless work goes on here. */
+    /** Resigns. Another process can lead at once, or as soon as the last running call has ended. */
     @Override
     public synchronized void close() {
-        Lease known = lease;
-        Renewal running = renewal;
-        if (known != null && running != null) {
-            running.stop();
+        Term known = term;
+        if (known != null) {
             asked = false;
-            known.whenUnused(() -> resign(known, running));
-        }
-    }
-
-    private synchronized void resign(Lease known, Renewal its) {
-        if (!known.isUsed()) {
-            if (known.equals(lease)) {
-                lease = null;
-            }
-            String unused = its.release();
+            known.resign();
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.lock;
 
 import dev.reknit.LockedException;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,7 +50,6 @@ public final class Lease {
     private final AtomicInteger holds = new AtomicInteger(1);
 
     private volatile Runnable giveBack = () -> {};
-    private @Nullable Runnable afterLastCall;
 
     /**
      * The leases of a thread, the innermost first.
@@ -225,10 +225,6 @@ public final class Lease {
         }
     }
 
-    synchronized boolean isUsed() {
-        return !threads.isEmpty() || !coroutines.isEmpty();
-    }
-
     synchronized void addCoroutine(Runnable cancel) {
         coroutines.add(cancel);
         if (lost != null) {
@@ -236,26 +232,8 @@ public final class Lease {
         }
     }
 
-    void removeCoroutine(Runnable cancel) {
-        Runnable task;
-        synchronized (this) {
-            coroutines.remove(cancel);
-            task = isUsed() ? null : afterLastCall;
-        }
-        if (task != null) {
-            task.run();
-        }
-    }
-
-    /** Runs a task once no thread runs under this lease, which may be at once. */
-    void whenUnused(Runnable task) {
-        synchronized (this) {
-            if (isUsed()) {
-                afterLastCall = task;
-                return;
-            }
-        }
-        task.run();
+    synchronized void removeCoroutine(Runnable cancel) {
+        coroutines.remove(cancel);
     }
 
     /** A thread begins to run under it. */
@@ -276,7 +254,6 @@ public final class Lease {
     /** The thread that has entered last is done. An interrupt that came from here ends with its outermost call. */
     void leave() {
         CURRENT.set(withoutCall(CURRENT.get()));
-        Runnable task;
         synchronized (this) {
             threads.remove(Thread.currentThread());
             if (lost != null
@@ -284,10 +261,6 @@ public final class Lease {
                     && interrupted.remove(Thread.currentThread())) {
                 boolean unused = Thread.interrupted();
             }
-            task = isUsed() ? null : afterLastCall;
-        }
-        if (task != null) {
-            task.run();
         }
     }
 
@@ -299,8 +272,16 @@ public final class Lease {
         return frame.ended == null ? live(frame.outer) : new Frame(frame.lease, withoutCall(frame.outer), frame.ended);
     }
 
-    /** Whether this thread keeps it for a transaction. */
-    boolean isKept() {
+    /** Holds the lease until all transactions around this thread's call have ended. */
+    void keepForTransactions(TransactionWatch spring, Environment environment) {
+        if (!isKept()) {
+            keepFor(spring);
+            LeaseRegistry.of(environment).watches().forEach(this::keepFor);
+        }
+    }
+
+    /** Returns whether this thread already holds the lease for a transaction. */
+    private boolean isKept() {
         for (Frame each = live(CURRENT.get()); each != null; each = live(each.outer)) {
             if (each.lease == this && each.ended != null) {
                 return true;
@@ -310,7 +291,7 @@ public final class Lease {
     }
 
     /** Has this thread keep it to the end of its transaction, if it is in one. */
-    void keepFor(TransactionWatch transactions) {
+    private void keepFor(TransactionWatch transactions) {
         AtomicBoolean ended = new AtomicBoolean();
         Runnable end = () -> {
             if (!ended.getAndSet(true)) {

@@ -40,6 +40,7 @@ public final class LeaseRegistry implements AutoCloseable {
     private final Map<String, Leadership> leaderships = new ConcurrentHashMap<>();
     private final Map<String, Long> seen = new ConcurrentHashMap<>();
     private final Set<TransactionWatch> watches = new CopyOnWriteArraySet<>();
+    private final StoresInUse inUse = new StoresInUse();
     private @Nullable LeaseStore store;
 
     /** Whether the application supplies the store. The configured one would not exclude the same programs. */
@@ -97,6 +98,10 @@ public final class LeaseRegistry implements AutoCloseable {
         if (defaultLocation.isOutdated()) {
             close();
         }
+    }
+
+    StoresInUse storesInUse() {
+        return inUse;
     }
 
     Set<TransactionWatch> watches() {
@@ -233,7 +238,10 @@ public final class LeaseRegistry implements AutoCloseable {
         }
     }
 
-    /** Gives up leaderships and closes the store. A configured store is reopened when it is needed again. */
+    /**
+     * Gives up leaderships and closes the store. Running calls keep their leases, and the store stays open until they have
+     * ended. A configured store is reopened when it is needed again.
+     */
     @Override
     public synchronized void close() {
         if (atEnd != null) {
@@ -245,7 +253,7 @@ public final class LeaseRegistry implements AutoCloseable {
         leaderships.clear();
         locks.clear();
         if (store != null) {
-            store.close();
+            inUse.close(store);
             store = null;
         }
     }

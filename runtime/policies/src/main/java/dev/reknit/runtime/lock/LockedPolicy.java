@@ -75,10 +75,7 @@ final class LockedPolicy implements Policy {
 
     /** An attempt has ended. Its lock stays until all transactions around it have. */
     void keepForTransaction(Lease lease) {
-        if (!lease.isKept()) {
-            lease.keepFor(spring);
-            LeaseRegistry.of(environment).watches().forEach(lease::keepFor);
-        }
+        lease.keepForTransactions(spring, environment);
     }
 
     /** Records the minimum hold time before the body runs, so that it survives a crash. */

@@ -20,6 +20,7 @@ final class Renewal {
     private final Lease lease;
     private final LeaseStore store;
     private final Environment environment;
+    private final StoresInUse inUse;
     private final long lengthNanos;
     private @Nullable Cancellable next;
     private @Nullable Cancellable end;
@@ -34,11 +35,13 @@ final class Renewal {
         this.lease = lease;
         this.store = store;
         this.environment = environment;
+        this.inUse = LeaseRegistry.of(environment).storesInUse();
         this.lengthNanos = store.length().toNanos();
     }
 
     /** Begins, unless the lease lasts for good. */
     synchronized void start() {
+        inUse.acquired(store);
         if (!lease.isForGood()) {
             renewAfter(lengthNanos / RENEWALS);
             watch();
@@ -88,6 +91,8 @@ final class Renewal {
             }
         } catch (RuntimeException unreachable) {
             publish(RuntimeCode.LEASE_RELEASE_FAILED, unreachable);
+        } finally {
+            inUse.released(store);
         }
         return null;
     }
@@ -142,7 +147,7 @@ final class Renewal {
     }
 
     /** Ends it; false if that was done before. */
-    synchronized boolean stop() {
+    private synchronized boolean stop() {
         boolean was = stopped;
         stopped = true;
         if (next != null) {

@@ -75,4 +75,58 @@ class LeaderOnlyTest {
         work(two, "two");
         assertThat(done).containsExactly("one 1", "two 2");
     }
+
+    @Test
+    void callThatOutlastsTheShutdown_keepsTheLeaseUntilItEnds() {
+        try (Environment.Binding bound = one.bind()) {
+            Guard.of("clean", policy(LeaderOnly.class).with(LeaderOnly::value, "cleaner"))
+                    .run(() -> {
+                        LeaseRegistry.of(one).close();
+                        tryToLeadForAMinute();
+                        done.add("one " + Lease.token());
+                    });
+        }
+        time.advance(Duration.ofSeconds(4));
+        work(two, "two");
+
+        assertThat(done).containsExactly("one 1", "two 2");
+    }
+
+    @Test
+    void transactionThatOutlastsTheShutdown_keepsTheLeaseUntilItEnds() {
+        List<Runnable> atCommit = new ArrayList<>();
+        LeaseRegistry.of(one).watch(atCommit::add);
+        work(one, "one");
+        LeaseRegistry.of(one).close();
+        tryToLeadForAMinute();
+        assertThat(done).containsExactly("one 1");
+
+        atCommit.forEach(Runnable::run);
+        time.advance(Duration.ofSeconds(4));
+        work(two, "two");
+
+        assertThat(done).containsExactly("one 1", "two 2");
+    }
+
+    @Test
+    void leaseThatIsLostDuringTheShutdown_interruptsTheCall() {
+        try (Environment.Binding bound = one.bind()) {
+            Guard guard = Guard.of("clean", policy(LeaderOnly.class).with(LeaderOnly::value, "cleaner"));
+            assertThatThrownBy(() -> guard.run(() -> {
+                        LeaseRegistry.of(one).close();
+                        leases.setDown(true);
+                        time.advance(SimulatedLeases.LENGTH.minusMillis(1));
+                        done.add("interrupted " + Thread.currentThread().isInterrupted());
+                    }))
+                    .isInstanceOf(LockedException.class);
+        }
+        assertThat(done).containsExactly("interrupted true");
+    }
+
+    private void tryToLeadForAMinute() {
+        for (int second = 0; second < 60; second++) {
+            time.advance(Duration.ofSeconds(1));
+            work(two, "two");
+        }
+    }
 }

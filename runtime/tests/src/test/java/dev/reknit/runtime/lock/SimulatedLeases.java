@@ -53,6 +53,8 @@ final class SimulatedLeases {
     /** As one program sees it. */
     LeaseStore of(String program) {
         return new LeaseStore() {
+            private volatile boolean closed;
+
             @Override
             public Duration length() {
                 return LENGTH;
@@ -65,6 +67,9 @@ final class SimulatedLeases {
 
             @Override
             public boolean renew(String name, long token) {
+                if (closed) {
+                    throw new IllegalStateException("the store is closed");
+                }
                 return setLength(name, token, LENGTH);
             }
 
@@ -74,7 +79,9 @@ final class SimulatedLeases {
             }
 
             @Override
-            public void close() {}
+            public void close() {
+                closed = true;
+            }
         };
     }
 }
