@@ -7,7 +7,7 @@ import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
 
 /**
- * The service that has leaders only do what is theirs.
+ * Creates the policies of {@link LeaderOnly} methods.
  *
  * @hidden Internal; not part of the API.
  */

@@ -27,17 +27,18 @@ public final class Lease {
 
     private static final long[] NO_TOKENS = {};
 
-    /** Whether there ever was one in this process. A thread that runs under one reads true. */
+    /** Whether any thread has ever held a lease. Not volatile: a thread that holds one has set or seen it. */
     private static boolean used;
 
     private final String name;
     private final long token;
     private final Clock clock;
-    private final boolean isForGood;
+    private final boolean neverExpires;
 
-    /** The threads that run under it, once for each call, and those of them that were interrupted. */
+    /** The threads that run under this lease, once for each call. */
     private final List<Thread> threads = new ArrayList<>(2);
 
+    /** The threads that {@link #lose} has interrupted. */
     private final Set<Thread> interrupted = new HashSet<>();
 
     /** Cancels each suspend function that runs under it. These tasks only schedule work. */
@@ -46,20 +47,20 @@ public final class Lease {
     private volatile long untilNanos;
     private volatile @Nullable String lost;
 
-    /** The call that took it, and the stages and transactions that may outlast that. */
+    /** The reference count: the holder, and the calls, stages and transactions that may outlast it. */
     private final AtomicInteger holds = new AtomicInteger(1);
 
-    private volatile Runnable giveBack = () -> {};
+    private volatile Runnable onFree = () -> {};
 
     /**
      * The leases of a thread, the innermost first.
      *
-     * @param ended null for that of a call; else whether the transaction has ended that it is kept for, which another thread may tell
+     * @param ended null if a call holds the lease; otherwise set, by any thread, when the transaction that holds it ends
      */
     private record Frame(
             Lease lease, @Nullable Frame outer, @Nullable AtomicBoolean ended) {}
 
-    /** The first from here on that still counts. */
+    /** Skips the frames of transactions that have ended. */
     private static @Nullable Frame live(@Nullable Frame from) {
         Frame frame = from;
         while (frame != null && frame.ended != null && frame.ended.get()) {
@@ -69,17 +70,17 @@ public final class Lease {
     }
 
     /**
-     * Begins a lease.
+     * Creates a lease with one reference.
      *
-     * @param untilNanos when it ends unless it is renewed
-     * @param isForGood whether it never does
+     * @param untilNanos when it expires unless it is renewed
+     * @param neverExpires whether it lasts as long as the process
      */
-    Lease(String name, long token, Clock clock, long untilNanos, boolean isForGood) {
+    Lease(String name, long token, Clock clock, long untilNanos, boolean neverExpires) {
         this.name = name;
         this.token = token;
         this.clock = clock;
         this.untilNanos = untilNanos;
-        this.isForGood = isForGood;
+        this.neverExpires = neverExpires;
     }
 
     /**
@@ -156,7 +157,7 @@ public final class Lease {
     }
 
     /**
-     * Whether this thread is in a method with a lock or the lead, lost or not.
+     * Returns whether this thread runs under a lock or leadership, even a lost one.
      *
      * @hidden Internal; not part of the API.
      */
@@ -165,7 +166,7 @@ public final class Lease {
     }
 
     /**
-     * Does something that does not rely on the leases of this thread, such as noting what was decided before.
+     * Runs a task that this thread's leases must not fence, such as recording an outcome that is already decided.
      *
      * @hidden Internal; not part of the API.
      */
@@ -179,7 +180,7 @@ public final class Lease {
         }
     }
 
-    /** The lease of a name that this thread has, null if it has none. */
+    /** Returns the lease of a name if this thread holds it; otherwise null. */
     static @Nullable Lease held(String name) {
         for (Frame each = live(CURRENT.get()); each != null; each = live(each.outer)) {
             if (each.lease.name.equals(name) && each.lease.whyLost() == null) {
@@ -197,25 +198,25 @@ public final class Lease {
         return untilNanos;
     }
 
-    boolean isForGood() {
-        return isForGood;
+    boolean neverExpires() {
+        return neverExpires;
     }
 
     void renewed(long until) {
         untilNanos = until;
     }
 
-    /** Why it is not held any more; null if it is. */
+    /** Returns why the lease was lost; null while it is held. */
     @Nullable
     String whyLost() {
         String known = lost;
-        if (known == null && !isForGood && clock.nanoTime() - untilNanos >= 0) {
+        if (known == null && !neverExpires && clock.nanoTime() - untilNanos >= 0) {
             return name + " was not renewed in time, so another process may hold it";
         }
         return known;
     }
 
-    /** Interrupts those who rely on it. Does nothing the second time. */
+    /** Marks the lease as lost, interrupts its threads and cancels its coroutines. Idempotent. */
     synchronized void lose(String why) {
         if (lost == null) {
             lost = why;
@@ -236,7 +237,7 @@ public final class Lease {
         coroutines.remove(cancel);
     }
 
-    /** A thread begins to run under it. */
+    /** Begins a call under this lease on the current thread. */
     void enter() {
         push(null);
         synchronized (this) {
@@ -251,7 +252,7 @@ public final class Lease {
         CURRENT.set(new Frame(this, live(CURRENT.get()), ended));
     }
 
-    /** The thread that has entered last is done. An interrupt that came from here ends with its outermost call. */
+    /** Ends the thread's innermost call. The outermost one also clears an interrupt that {@link #lose} has caused. */
     void leave() {
         CURRENT.set(withoutCall(CURRENT.get()));
         synchronized (this) {
@@ -290,7 +291,7 @@ public final class Lease {
         return false;
     }
 
-    /** Has this thread keep it to the end of its transaction, if it is in one. */
+    /** Holds the lease until this thread's transaction ends, if it is in one. */
     private void keepFor(TransactionWatch transactions) {
         AtomicBoolean ended = new AtomicBoolean();
         Runnable end = () -> {
@@ -303,29 +304,29 @@ public final class Lease {
             return;
         }
         push(ended);
-        boolean isInOne = false;
+        boolean isInTransaction = false;
         try {
-            isInOne = transactions.atEnd(end);
+            isInTransaction = transactions.atEnd(end);
         } finally {
-            if (!isInOne) {
+            if (!isInTransaction) {
                 end.run();
             }
         }
     }
 
-    /** What is done when nobody holds it any more. */
+    /** Sets the task that runs when the last reference is released. */
     void whenFree(Runnable task) {
-        giveBack = task;
+        onFree = task;
     }
 
-    /** One more holds it, unless it was given back. */
+    /** Adds a reference. Returns false if the last one was already released. */
     boolean retain() {
         return holds.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }
 
     void release() {
         if (holds.decrementAndGet() == 0) {
-            giveBack.run();
+            onFree.run();
         }
     }
 

@@ -43,11 +43,11 @@ public final class LeaseRegistry implements AutoCloseable {
     private final StoresInUse inUse = new StoresInUse();
     private @Nullable LeaseStore store;
 
-    /** Whether the application supplies the store. The configured one would not exclude the same programs. */
+    /** Whether the application supplies the store. The configured one would not exclude the same processes. */
     private boolean wasSupplied;
 
-    /** Is there as long as the store is, so that an application that closes this can be unloaded. */
-    private @Nullable ExitHook atEnd;
+    /** Registered only while the store is open, so that the application can be unloaded after closing it. */
+    private @Nullable ExitHook exitHook;
 
     private LeaseRegistry(Environment environment) {
         this.environment = environment;
@@ -75,7 +75,7 @@ public final class LeaseRegistry implements AutoCloseable {
     }
 
     /**
-     * Has locks be held to the end of transactions of a kind; does nothing the second time.
+     * Holds locks until the end of one more kind of transaction. Idempotent.
      *
      * @hidden Internal; not part of the API.
      */
@@ -109,7 +109,7 @@ public final class LeaseRegistry implements AutoCloseable {
     }
 
     /**
-     * Has later holders of a lease get tokens above one that a store of objects has seen, wherever that came from.
+     * Makes future tokens of a lease exceed one that an object store has seen, possibly from another lock store.
      *
      * @hidden Internal; not part of the API.
      */
@@ -117,7 +117,7 @@ public final class LeaseRegistry implements AutoCloseable {
         seen.merge(lease, token, Math::max);
     }
 
-    /** The highest of those; 0 if there is none. */
+    /** Returns the highest token that was passed to {@link #goOnAbove}; 0 if there is none. */
     long seen(String lease) {
         return seen.getOrDefault(KeyedLockNames.tokenName(lease), 0L);
     }
@@ -159,14 +159,14 @@ public final class LeaseRegistry implements AutoCloseable {
                 environment.publish(RuntimeCode.LOCK_STORE_OPENED.with(known));
             }
         }
-        if (environment == Environment.system() && atEnd == null) {
-            atEnd = ExitHook.add("reknit-leases", this::giveBack);
+        if (environment == Environment.system() && exitHook == null) {
+            exitHook = ExitHook.add("reknit-leases", this::resignAll);
         }
         return known;
     }
 
     /**
-     * What can be set behind {@code reknit.locks.}, for whichever type that a class loader sees.
+     * Returns the properties under {@code reknit.locks} of all lock store types that a class loader sees.
      *
      * @hidden Internal; not part of the API.
      */
@@ -227,13 +227,13 @@ public final class LeaseRegistry implements AutoCloseable {
                 : new MemoryLeaseStore(environment.clock());
     }
 
-    /** Other programs lead at once, where nobody works any more. */
-    private synchronized void giveBack() {
+    /** Resigns all leaderships. Each is released as soon as no call runs under it. */
+    private synchronized void resignAll() {
         for (Leadership each : leaderships.values()) {
             try {
                 each.close();
             } catch (RuntimeException expires) {
-                // By itself.
+                // The lease expires instead.
             }
         }
     }
@@ -244,11 +244,11 @@ public final class LeaseRegistry implements AutoCloseable {
      */
     @Override
     public synchronized void close() {
-        if (atEnd != null) {
-            atEnd.remove();
-            atEnd = null;
+        if (exitHook != null) {
+            exitHook.remove();
+            exitHook = null;
         }
-        giveBack();
+        resignAll();
         defaultLocation.closed();
         leaderships.clear();
         locks.clear();

@@ -17,13 +17,13 @@ public interface LeaseStore extends AutoCloseable {
      */
     record Answer(long token, String holder) {}
 
-    /** How long a lease lasts if it is not renewed; zero if it lasts as long as the program. */
+    /** Returns how long a lease lasts without a renewal; zero if it lasts as long as the process. */
     Duration length();
 
     /**
      * Acquires a lease if it is free.
      *
-     * @throws IllegalStateException if the store cannot be reached, with what to do about it; the lease may have been
+     * @throws IllegalStateException if the store cannot be reached, with the remedy; the lease may have been
      *     taken, and then expires
      */
     Answer take(String name);
@@ -49,7 +49,7 @@ public interface LeaseStore extends AutoCloseable {
      * Computes the token of a new holder. Tokens keep up with the clock, so that they still increase after a move to
      * another lock store.
      *
-     * @param last that of the holder before; 0 if there was none
+     * @param last the token of the previous holder; 0 if there was none
      * @param nowMillis since 1970
      */
     static long nextToken(long last, long above, long nowMillis) {

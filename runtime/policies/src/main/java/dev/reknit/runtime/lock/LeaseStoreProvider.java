@@ -5,7 +5,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens stores of leases of one type as they are configured. Found by {@link java.util.ServiceLoader}; has a public constructor without parameters.
+ * Opens lock stores of one type from the configuration. {@link java.util.ServiceLoader} finds it, so it needs a public
+ * constructor without parameters.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -21,7 +22,7 @@ public interface LeaseStoreProvider {
      *
      * @param settings the configured values, by property
      * @param loader of the class that asks for it; null for the runtime's
-     * @return null if there is one machine only, so that a folder will do
+     * @return null if only one machine is involved, so that a folder is enough
      * @throws IllegalArgumentException if a setting is not allowed
      * @throws RuntimeException if it cannot be opened
      */
@@ -29,8 +30,8 @@ public interface LeaseStoreProvider {
     LeaseStore open(Map<String, String> settings, @Nullable ClassLoader loader);
 
     /**
-     * Opens locks where a store of durable objects with the same type is, if no place is configured for them. As {@link
-     * #open}.
+     * Opens a lock store on the server of an object store of the same type. Used if no lock store is configured; otherwise
+     * like {@link #open}.
      *
      * @param store the name of that store, which may not be open
      */

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What {@link dev.reknit.Locked} and {@link dev.reknit.LeaderOnly} say, and the rules which of it is allowed. The runtime takes it from the annotation, the weaver
- * from the class file; both ask here.
+ * Validates the attributes of {@link dev.reknit.Locked} and {@link dev.reknit.LeaderOnly}. The runtime reads them from
+ * the annotation, and the weaver from the class file.
  *
  * @param maxWait 0 for a leader
  * @hidden Internal; not part of the API.
@@ -23,7 +23,7 @@ public record LockNumbers(String value, long maxWait) {
         return found;
     }
 
-    /** All that is not allowed; empty if all is. */
+    /** Returns the violations; empty if all attributes are valid. */
     public List<Violation> violations() {
         List<Violation> found = new ArrayList<>();
         if (value.isBlank() || value.length() > LONGEST_NAME) {

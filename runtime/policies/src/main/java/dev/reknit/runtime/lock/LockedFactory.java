@@ -7,7 +7,7 @@ import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
 
 /**
- * The service that makes locks.
+ * Creates the policies of {@link Locked} methods.
  *
  * @hidden Internal; not part of the API.
  */

@@ -7,16 +7,16 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The lock of one call, taken anew for each attempt. */
+/** Acquires the lock for each attempt of one call. */
 final class LockedLayer implements Layer {
     private final LockedPolicy policy;
     private final Run run;
     private String name = "";
 
-    /** What the attempt waits for, or has its lock from; null if a call around it has the lock. */
+    /** The attempt's request for the lock; null if an enclosing call holds it. */
     private NamedLock.@Nullable Request request;
 
-    /** That of a call around it, which may end before a stage does. */
+    /** The lease of an enclosing call. It is retained, because that call may end before this one's stage. */
     private @Nullable Lease outer;
 
     LockedLayer(LockedPolicy policy, Run run) {

@@ -18,7 +18,7 @@ import dev.reknit.runtime.scope.Keys;
 import dev.reknit.runtime.time.Nanos;
 import org.jspecify.annotations.Nullable;
 
-/** Has attempts wait for the lock of a name. Each takes a question to the store, so none goes the short way. */
+/** Makes attempts wait for a named lock. Each needs a request to the lock store, so there is no fast path. */
 final class LockedPolicy implements Policy {
     private final Locked locked;
     private final CallScope scope;
@@ -67,13 +67,13 @@ final class LockedPolicy implements Policy {
         return scope.isKeyed() ? KeyedLockNames.of(baseName, scope.keyText(run.self(), run.key())) : baseName;
     }
 
-    /** The lease that the thread has already, in a call around this one; null if it has none. */
+    /** Returns the lease that an enclosing call already holds; null if there is none. */
     @Nullable
     Lease held(Run run, String lockName) {
         return CoroutineLease.held(run, "lock " + lockName);
     }
 
-    /** An attempt has ended. Its lock stays until all transactions around it have. */
+    /** Holds the lock of a finished attempt until all surrounding transactions have ended. */
     void keepForTransaction(Lease lease) {
         lease.keepForTransactions(spring, environment);
     }
@@ -117,7 +117,7 @@ final class LockedPolicy implements Policy {
                 name(), "Locked on " + method.site() + ": the lock store is unusable: " + cause.getMessage(), cause);
     }
 
-    /** Has the thread wait, as long as it may. */
+    /** Blocks until the lock is acquired, for at most {@code maxWait}. */
     void await(NamedLock lock, NamedLock.Request request) {
         boolean got = false;
         try {
@@ -135,7 +135,7 @@ final class LockedPolicy implements Policy {
         }
     }
 
-    /** Has an attempt of a method that returns a stage wait, as long as it may. */
+    /** Fails the request of an asynchronous attempt after {@code maxWait}. */
     void expire(NamedLock lock, NamedLock.Request request) {
         var expiry = environment.scheduler().schedule(request.remainingNanos(), () -> request.fail(tooLate(lock)));
         var unused = request.whenComplete((done, failure) -> expiry.cancel());
@@ -150,7 +150,7 @@ final class LockedPolicy implements Policy {
         return new LockedException(name(), "Locked(\"" + locked.value() + "\") on " + method.site() + ": " + why, null);
     }
 
-    /** What becomes of a call that had the lock and lost it. */
+    /** Returns the exception for a call that lost its lock while it ran. */
     LockedException lost(String why, @Nullable Throwable failure) {
         return new LockedException(
                 name(),

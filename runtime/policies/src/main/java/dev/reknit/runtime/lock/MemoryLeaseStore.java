@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Leases of one environment, for tests: nobody else is there. */
+/** Keeps the leases of one test environment in memory. */
 final class MemoryLeaseStore implements LeaseStore {
     private final Map<String, Long> tokens = new HashMap<>();
     private final Map<String, Boolean> held = new HashMap<>();

@@ -15,14 +15,14 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lock of a name in this program. Attempts stand in line; the first one asks the {@link LeaseStore}, again and again while another program has the lease.
- * So a program asks with one voice, however many of its threads wait, and each holder has a token of its own.
+ * The lock of one name in this process. Attempts wait in a FIFO queue, and only the first polls the {@link LeaseStore}.
+ * The load on the store is therefore independent of the number of waiting threads. Each holder gets its own token.
  */
 final class NamedLock {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A program whose attempts follow each other for so long leaves a gap in which each other one asks. */
+    /** After holding the lock back to back for so long, a process pauses until every other one has polled. */
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long GAP_NANOS = LONGEST_PAUSE_NANOS + 2 * FIRST_PAUSE_NANOS;
@@ -30,15 +30,15 @@ final class NamedLock {
     private final String name;
     private final LeaseStore store;
     private final Environment environment;
-    private final Deque<Request> line = new ArrayDeque<>();
+    private final Deque<Request> queue = new ArrayDeque<>();
 
-    /** Whether somebody holds the lock, or the first in line asks for it. */
+    /** Whether an attempt holds the lock, or is polling for it. */
     private boolean busy;
 
     private volatile @Nullable Renewal current;
     private volatile long turnBeganNanos;
 
-    /** Who is to ask again; null if nobody is. */
+    /** The request whose next poll is scheduled, if any. */
     private @Nullable Request retrying;
 
     private @Nullable Cancellable retry;
@@ -69,13 +69,13 @@ final class NamedLock {
             return lostBeforeRelease;
         }
 
-        /** What it has got; null as long as it has nothing. */
+        /** Returns the lease; null until it is acquired. */
         @Nullable
         Lease lease() {
             return lease;
         }
 
-        /** Gives back what it has, or gives up. To be called once. */
+        /** Releases the lease, or withdraws the request. Call it once. */
         void end() {
             if (cancel(false)) {
                 withdrawn(this);
@@ -84,7 +84,7 @@ final class NamedLock {
             }
         }
 
-        /** Gives up, and has those who wait be told. */
+        /** Withdraws the request, and completes it with a failure. */
         void fail(Throwable failure) {
             if (completeExceptionally(failure)) {
                 withdrawn(this);
@@ -106,7 +106,7 @@ final class NamedLock {
     Request request(long maxWaitNanos, UnaryOperator<RuntimeException> unusable) {
         Request request = new Request(maxWaitNanos, unusable);
         synchronized (this) {
-            line.add(request);
+            queue.add(request);
             if (busy) {
                 return request;
             }
@@ -120,8 +120,8 @@ final class NamedLock {
     /**
      * Waits for the lock.
      *
-     * @return false if it did not come in time; the request is to be ended then
-     * @throws InterruptedException if the thread was interrupted; the same
+     * @return false on a timeout; the caller then has to end the request
+     * @throws InterruptedException if the thread was interrupted; the caller has to end the request too
      */
     boolean await(Request request) throws InterruptedException {
         Clock clock = environment.clock();
@@ -151,7 +151,7 @@ final class NamedLock {
                 .holdFor(nanos);
     }
 
-    /** Why somebody who waits has not got it: who has it, or what is wrong. */
+    /** Returns why the lock is not available: its holder, or the store's failure. */
     String refusal() {
         return refusal;
     }
@@ -159,10 +159,10 @@ final class NamedLock {
     private void next() {
         Request first;
         synchronized (this) {
-            while (!line.isEmpty() && line.peek().isDone()) {
-                line.remove();
+            while (!queue.isEmpty() && queue.peek().isDone()) {
+                queue.remove();
             }
-            first = line.peek();
+            first = queue.peek();
             busy = first != null;
         }
         if (first != null) {
@@ -182,7 +182,7 @@ final class NamedLock {
                     name, LeaseRegistry.of(environment).seen(name), Duration.ofNanos(first.remainingNanos()));
         } catch (IllegalArgumentException misconfigured) {
             first.completeExceptionally(first.unusable.apply(misconfigured));
-            goOn();
+            scheduleNext();
             return;
         } catch (RuntimeException unreachable) {
             refusal = "the lock store is unavailable: " + unreachable.getMessage();
@@ -230,7 +230,7 @@ final class NamedLock {
         ask(first, Math.min(LONGEST_PAUSE_NANOS, 2 * pause));
     }
 
-    /** Somebody gave up, who may have been the one to ask. */
+    /** Lets the next request poll, if the withdrawn one was polling. */
     private void withdrawn(Request request) {
         synchronized (this) {
             if (retrying != request) {
@@ -241,15 +241,15 @@ final class NamedLock {
                 retry.cancel();
             }
         }
-        goOn();
+        scheduleNext();
     }
 
-    /** The next one in line does not run on this thread, which has other things to do. */
-    private void goOn() {
+    /** Serves the next request on the scheduler, so that its poll does not delay this thread. */
+    private void scheduleNext() {
         boolean waited;
         synchronized (this) {
-            line.removeIf(CompletableFuture::isDone);
-            waited = !line.isEmpty();
+            queue.removeIf(CompletableFuture::isDone);
+            waited = !queue.isEmpty();
             busy = waited;
         }
         if (waited) {
@@ -264,6 +264,6 @@ final class NamedLock {
 
     private void release(Request holder, Renewal renewal) {
         holder.lostBeforeRelease = renewal.release();
-        goOn();
+        scheduleNext();
     }
 }

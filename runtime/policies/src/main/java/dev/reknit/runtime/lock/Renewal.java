@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Renews a lease at a third of its length, and has it lost shortly before it ends if that does not work. */
+/** Renews a lease after a third of its length. If that keeps failing, declares it lost shortly before it expires. */
 final class Renewal {
     private static final int RENEWALS = 3;
 
-    /** The part of the length that those who rely on the lease have to stop in. */
-    private static final int LAST = 10;
+    /** A holder gets the last tenth of the lease's length to stop. */
+    private static final int GRACE_DIVISOR = 10;
 
     private static final String GONE = " was taken over by another process, or lost in a failover of the lock store";
 
@@ -39,10 +39,10 @@ final class Renewal {
         this.lengthNanos = store.length().toNanos();
     }
 
-    /** Begins, unless the lease lasts for good. */
+    /** Schedules the renewals, unless the lease never expires. */
     synchronized void start() {
         inUse.acquired(store);
-        if (!lease.isForGood()) {
+        if (!lease.neverExpires()) {
             renewAfter(lengthNanos / RENEWALS);
             watch();
         }
@@ -108,10 +108,11 @@ final class Renewal {
         }
     }
 
-    /** A renewal may take as long as it likes; this does not wait for it. */
+    /** Checks the expiry in a task of its own, because a renewal may block for any time. */
     private synchronized void watch() {
-        long left =
-                lease.untilNanos() - lengthNanos / LAST - environment.clock().nanoTime();
+        long left = lease.untilNanos()
+                - lengthNanos / GRACE_DIVISOR
+                - environment.clock().nanoTime();
         if (stopped) {
             return;
         }
@@ -134,7 +135,7 @@ final class Renewal {
             }
         } catch (RuntimeException unreachable) {
             publish(RuntimeCode.LEASE_RENEWAL_FAILED, unreachable);
-            renewAfter(lengthNanos / LAST);
+            renewAfter(lengthNanos / GRACE_DIVISOR);
         }
     }
 
@@ -146,7 +147,7 @@ final class Renewal {
         }
     }
 
-    /** Ends it; false if that was done before. */
+    /** Cancels the renewals. Returns false if they were already cancelled. */
     private synchronized boolean stop() {
         boolean was = stopped;
         stopped = true;

@@ -5,11 +5,11 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
 
-/** The transactions of Spring, whose proxies are around all that is woven. Called by reflection, since most programs have no Spring. */
+/** Watches Spring's transactions, which end after the woven method has returned. Uses reflection, as Spring is optional. */
 record SpringTransactions(Method isActual, Method isSynchronized, Method register) implements TransactionWatch {
     private static final String SYNCHRONIZATION = "org.springframework.transaction.support.TransactionSynchronization";
 
-    /** Those that the classes of a loader see, which may be none. */
+    /** Returns a watch for the Spring of a class loader; without Spring, one that finds no transaction. */
     static TransactionWatch of(@Nullable ClassLoader loader) {
         try {
             Class<?> manager = Class.forName(SYNCHRONIZATION + "Manager", false, loader);
@@ -25,11 +25,11 @@ record SpringTransactions(Method isActual, Method isSynchronized, Method registe
     @Override
     public boolean atEnd(Runnable task) {
         try {
-            boolean isInOne = (boolean) isActual.invoke(null) && (boolean) isSynchronized.invoke(null);
-            if (isInOne) {
+            boolean isInTransaction = (boolean) isActual.invoke(null) && (boolean) isSynchronized.invoke(null);
+            if (isInTransaction) {
                 register.invoke(null, synchronization(task));
             }
-            return isInOne;
+            return isInTransaction;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("Cannot register for the completion of Spring's transaction", e);
         }

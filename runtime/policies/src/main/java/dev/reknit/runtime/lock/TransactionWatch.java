@@ -1,18 +1,18 @@
 package dev.reknit.runtime.lock;
 
 /**
- * Knows transactions of one kind. A lock that is taken within one is held to its end: the next holder has to see what
- * this one wrote.
+ * Reports the end of one kind of transaction. A lock that is acquired inside a transaction is held until that ends, so
+ * that the next holder sees its writes.
  *
  * @hidden Internal; not part of the API.
  */
 @FunctionalInterface
 public interface TransactionWatch {
     /**
-     * Has something done when the transaction of this thread has committed or rolled back.
+     * Runs a task when this thread's transaction has committed or rolled back.
      *
-     * @param task for any thread
-     * @return false if there is no transaction; the task is not done then
+     * @param task may run on any thread
+     * @return false if there is no transaction; the task then never runs
      */
     boolean atEnd(Runnable task);
 }
