@@ -7,8 +7,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
-import dev.reknit.runtime.durable.lifecycle.Durables;
+import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.Stores;
@@ -80,7 +81,7 @@ public final class PackedStore {
     }
 
     public static void compact() {
-        current().submit(current().compactor()::compact).join();
+        current().submit(Compactor.of(current())::compact).join();
     }
 
     private static DurableStore current() {

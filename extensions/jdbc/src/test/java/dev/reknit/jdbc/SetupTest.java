@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.lifecycle.StoreBean;
+import dev.reknit.runtime.durable.monitor.StoreBean;
 import dev.reknit.runtime.event.Events;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.Stores;

@@ -1,19 +1,18 @@
 package dev.reknit.runtime.durable;
 
-import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
-import dev.reknit.runtime.durable.context.ObjectState;
+import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.lifecycle.Durables;
-import dev.reknit.runtime.durable.lifecycle.Handover;
-import dev.reknit.runtime.durable.lifecycle.KeyedObjects;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.lifecycle.ObjectHome;
+import dev.reknit.runtime.durable.registry.Durables;
+import dev.reknit.runtime.durable.registry.KeyedObjects;
 import dev.reknit.runtime.durable.replica.ReplicatedObject;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Listener;
-import dev.reknit.runtime.state.UndoLog;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,9 +109,10 @@ public final class Checkpoints {
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be written
      */
     public static boolean remove(Class<?> type, Object key) {
-        checkApart();
+        CheckpointWriter.checkOutsideCalls();
         Identity identity = keyed(type).identity(Objects.requireNonNull(key, "key"));
-        return Durables.of(Environment.current()).remove(DurableGate.type(type), identity);
+        DurableClass durable = DurableGate.type(type);
+        return home(durable).remove(durable, identity);
     }
 
     /**
@@ -128,7 +128,12 @@ public final class Checkpoints {
             throw new IllegalArgumentException("limit = " + limit + "; allowed: 1 or more");
         }
         KeyedObjects unused = keyed(type);
-        return Durables.of(Environment.current()).keys(DurableGate.type(type), after, limit);
+        DurableClass durable = DurableGate.type(type);
+        return home(durable).keys(durable, after, limit);
+    }
+
+    private static ObjectHome home(DurableClass type) {
+        return Durables.of(Environment.current()).home(type);
     }
 
     private static KeyedObjects keyed(Class<?> type) {
@@ -153,7 +158,7 @@ public final class Checkpoints {
      *     journal stay intact, and the object remains usable
      */
     public static void checkpoint(Object object) {
-        checkApart();
+        CheckpointWriter.checkOutsideCalls();
         join(request(object));
     }
 
@@ -168,7 +173,7 @@ public final class Checkpoints {
         if (replicated != null) {
             return CompletableFuture.runAsync(replicated.store()::save);
         }
-        return Handover.whileHere(object, () -> durable(object).request(CheckpointReason.ASKED, true));
+        return MovableObject.whileHere(object, () -> durable(object).request(CheckpointReason.ASKED, true));
     }
 
     /**
@@ -181,7 +186,7 @@ public final class Checkpoints {
      *     are still checkpointed
      */
     public static int checkpointAll() {
-        checkApart();
+        CheckpointWriter.checkOutsideCalls();
         return checkpointAll(Durables.of(Environment.current()).all());
     }
 
@@ -191,7 +196,7 @@ public final class Checkpoints {
      * @throws IllegalArgumentException if no store of that name is open
      */
     public static int checkpointAll(String store) {
-        checkApart();
+        CheckpointWriter.checkOutsideCalls();
         List<DurableObject> known = Durables.of(Environment.current()).aliveIn(store);
         if (known == null) {
             throw new IllegalArgumentException(
@@ -202,27 +207,7 @@ public final class Checkpoints {
 
     /** @hidden Internal; not part of the API. */
     public static int checkpointAll(List<DurableObject> durables) {
-        List<CompletableFuture<@Nullable Void>> under = new ArrayList<>();
-        for (DurableObject each : durables) {
-            if (each.state() == ObjectState.READY) {
-                under.add(each.request(CheckpointReason.ASKED, false));
-            }
-        }
-        RuntimeException failure = null;
-        for (CompletableFuture<@Nullable Void> each : under) {
-            try {
-                join(each);
-            } catch (RuntimeException one) {
-                failure = failure == null ? one : failure;
-                if (failure != one) {
-                    failure.addSuppressed(one);
-                }
-            }
-        }
-        if (failure != null) {
-            throw failure;
-        }
-        return under.size();
+        return DurableStore.checkpointAll(durables);
     }
 
     /**
@@ -293,17 +278,17 @@ public final class Checkpoints {
     public static void release(Object object) {
         ReplicatedObject replicated = ReplicatedObject.of(object);
         if (replicated != null) {
-            checkApart();
+            CheckpointWriter.checkOutsideCalls();
             replicated.release();
             return;
         }
         DurableObject durable = durable(object);
-        checkApart();
-        boolean unused = Handover.whileHere(object, () -> {
+        CheckpointWriter.checkOutsideCalls();
+        boolean unused = MovableObject.whileHere(object, () -> {
             durable(object).release(object);
             return true;
         });
-        Durables.of(durable.store().environment()).letGo(durable.type(), durable.identity());
+        Durables.of(durable.store().environment()).released(durable.context());
     }
 
     /**
@@ -325,7 +310,7 @@ public final class Checkpoints {
             throw new IllegalArgumentException(type.getName()
                     + " has no @Key, so there are no keys to list. Add one, or construct its only object with new");
         }
-        return Durables.of(Environment.current()).keys(durable);
+        return home(durable).keys(durable);
     }
 
     /**
@@ -357,15 +342,12 @@ public final class Checkpoints {
                             ? " has no @Key. Call delete without keys"
                             : " has a @Key. Pass at least one key to delete"));
         }
-        checkApart();
-        List<@Nullable String> texts = new ArrayList<>();
+        CheckpointWriter.checkOutsideCalls();
+        List<Identity> identities = new ArrayList<>(keys.length == 0 ? durable.identities(null) : List.of());
         for (Object each : keys) {
-            texts.add(durable.text(each));
+            identities.addAll(durable.identities(durable.text(each)));
         }
-        if (keys.length == 0) {
-            texts.add(null);
-        }
-        Durables.of(Environment.current()).delete(durable, texts);
+        home(durable).delete(identities);
     }
 
     /** Returns the checkpoint status of a durable object. */
@@ -393,15 +375,6 @@ public final class Checkpoints {
                             + " weave it, and pass the object only after its constructor has returned");
         }
         return durable;
-    }
-
-    private static void checkApart() {
-        if (UndoLog.current() != null) {
-            throw new RefusedCallException(
-                    "Cannot checkpoint, release, remove or delete an object within a checkpointed call,"
-                            + " because these operations wait for the call to end. Do it after the call,"
-                            + " or use Checkpoints.request, which does not wait");
-        }
     }
 
     /** @hidden Internal; not part of the API. */

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.journal.JournalGate;
 import dev.reknit.runtime.journal.JournalGate.JournaledCall;
@@ -100,8 +101,10 @@ public abstract class Delivered {
                     }
                     running.written();
                 }
-                changed = change.test(
-                        Objects.requireNonNull(DurableObject.of(owner)).type().outbox(owner, values[0]));
+                changed = change.test(OutboxFields.of(Objects.requireNonNull(DurableObject.of(owner))
+                                .context()
+                                .type())
+                        .get(owner, values[0]));
             } catch (Throwable failure) {
                 running.failed(failure);
                 throw failure;

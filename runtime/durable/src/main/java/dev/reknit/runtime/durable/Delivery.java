@@ -3,9 +3,11 @@ package dev.reknit.runtime.durable;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.context.MovableObject;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.lifecycle.Handover;
+import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.StoreException;
@@ -40,7 +42,7 @@ public final class Delivery<T> {
     private static final long LONGEST_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Outbox<T> outbox;
-    private final DurableObject owner;
+    private final ObjectContext owner;
     private final Object self;
     private final String field;
     private final Environment environment;
@@ -57,30 +59,35 @@ public final class Delivery<T> {
     /** The failed attempts of the next message. Confined to the delivery thread. */
     private int failures;
 
-    Delivery(Outbox<T> outbox, DurableObject owner, Object self, String field) {
+    Delivery(Outbox<T> outbox, ObjectContext owner, Object self, String field) {
         this.outbox = outbox;
         this.owner = owner;
         this.self = self;
         this.field = field;
         this.failures = outbox.failedAttempts();
         this.environment = owner.store().environment();
-        long idleMillis = owner.key() != null ? KEYED_IDLE_MILLIS : IDLE_MILLIS;
+        long idleMillis = owner.identity().key() != null ? KEYED_IDLE_MILLIS : IDLE_MILLIS;
         this.thread = new ThreadPoolExecutor(
                 1, 1, idleMillis, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> thread(self, task));
         thread.allowCoreThreadTimeOut(true);
     }
 
-    /** Those of the outboxes of an object; none unless it has its state and is still in use. */
+    /** Returns the deliveries of an object's outboxes; none unless the object is ready. */
     public static List<Delivery<?>> of(DurableObject owner) {
+        return owner.context().isReady() ? opened(owner.context()) : List.of();
+    }
+
+    /** As {@link #of}, in any state of the object. */
+    public static List<Delivery<?>> opened(ObjectContext owner) {
         Object object = owner.object();
         List<Delivery<?>> all = new ArrayList<>();
-        if (object != null && owner.state() == ObjectState.READY) {
-            for (String each : owner.type().outboxes().keySet()) {
-                Delivery<?> delivery = owner.type().outbox(object, each).delivery();
+        if (object != null) {
+            OutboxFields.of(owner.type()).forEach(object, (outbox, field) -> {
+                Delivery<?> delivery = outbox.delivery();
                 if (delivery != null) {
                     all.add(delivery);
                 }
-            }
+            });
         }
         return all;
     }
@@ -160,20 +167,20 @@ public final class Delivery<T> {
 
     /** Keeps a movable object here meanwhile, or the next process would deliver the same message. */
     private boolean deliverNext() {
-        Handover handover = owner.origin().handover();
-        if (handover != null) {
-            handover.pin();
+        MovableObject movable = MovableObject.of(owner.lock());
+        if (movable != null) {
+            movable.pin();
         }
         try {
             T next = next();
-            if (next == null || (handover != null && !handover.isHere())) {
+            if (next == null || (movable != null && !movable.isHere())) {
                 return false;
             }
             deliver(next);
             return true;
         } finally {
-            if (handover != null) {
-                handover.unpin();
+            if (movable != null) {
+                movable.unpin();
             }
         }
     }
@@ -188,10 +195,11 @@ public final class Delivery<T> {
 
     /** Outwaits long atomic calls, because a delivery that is not recorded is repeated. */
     private void record(Runnable outcome) {
-        if (owner.origin().handover() != null) {
+        if (owner.isMovable()) {
             // After a takeover and a reload, another message may be the next one.
             boolean unused = locked(() -> {
-                if (DurableObject.of(self) == owner) {
+                DurableObject current = DurableObject.of(self);
+                if (current != null && current.context() == owner) {
                     outcome.run();
                 }
                 return true;

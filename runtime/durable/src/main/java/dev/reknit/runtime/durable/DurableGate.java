@@ -4,9 +4,11 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.checkpoint.CheckpointTask;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.lifecycle.Durables;
+import dev.reknit.runtime.durable.lifecycle.NotDurableClasses;
 import dev.reknit.runtime.durable.lifecycle.Recovery;
-import dev.reknit.runtime.durable.lifecycle.SubclassKind;
+import dev.reknit.runtime.durable.outbox.OutboxFields;
+import dev.reknit.runtime.durable.registry.Durables;
+import dev.reknit.runtime.durable.registry.SubclassKind;
 import dev.reknit.runtime.internal.StoreChoice;
 import dev.reknit.runtime.state.InstanceLock;
 import java.lang.invoke.MethodHandles;
@@ -114,14 +116,14 @@ public final class DurableGate {
     private void refuseChanges(Object self) {
         String why = "extends " + lookup.lookupClass().getName()
                 + " and is not woven itself, so its fields cannot be saved; include it in weaving";
-        Durables.of(Environment.current()).tellNotDurable(self.getClass(), why);
+        NotDurableClasses.report(Environment.current(), self.getClass(), why);
         InstanceLock.of(self).refuse(self.getClass().getName() + " " + why);
     }
 
     private DurableClass type() {
         DurableClass known = type;
         if (known == null) {
-            known = DurableClass.of(lookup, classes);
+            known = DurableClass.of(lookup, classes, methods -> OutboxFields.register(lookup, methods));
             type = known;
         }
         return known;

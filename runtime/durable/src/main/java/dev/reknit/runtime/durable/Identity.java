@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.store.SharedStore.Member;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -32,6 +33,11 @@ public record Identity(String name, @Nullable String key) {
 
     public LogIndex.Named inLog() {
         return new LogIndex.Named(name, key);
+    }
+
+    /** Returns the identity as shared and replicated stores take it. */
+    public Member member() {
+        return new Member(name, key);
     }
 
     public int flag() {

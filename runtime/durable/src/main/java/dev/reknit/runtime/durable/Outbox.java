@@ -290,7 +290,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
      * @hidden Internal; not part of the API.
      */
     public void open(DurableObject owner, Object self, String field) {
-        Delivery<T> opened = new Delivery<>(this, owner, self, field);
+        Delivery<T> opened = new Delivery<>(this, owner.context(), self, field);
         delivery = opened;
         if (!messages.isEmpty()) {
             opened.begin();

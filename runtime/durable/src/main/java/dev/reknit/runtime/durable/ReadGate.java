@@ -2,8 +2,8 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.durable.commit.EarlyReads;
-import dev.reknit.runtime.durable.lifecycle.Handover;
-import dev.reknit.runtime.durable.replica.ReplicatedObject;
+import dev.reknit.runtime.durable.context.MovableObject;
+import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Scope;
@@ -121,12 +121,15 @@ public final class ReadGate {
     }
 
     private static boolean isCalledFromOutside(Object self) {
-        Handover handover = Handover.of(self);
-        if (handover != null) {
-            return !handover.isUsedByThisThread();
+        MovableObject movable = MovableObject.of(self);
+        if (movable != null) {
+            return !movable.isUsedByThisThread();
         }
-        return ReplicatedObject.of(self) != null
-                && !InstanceLock.of(self).isHeldByCurrentThread()
+        InstanceLock lock = InstanceLock.of(self);
+        return lock.listener() instanceof JournalOwner owner
+                && owner.isReplicated()
+                && owner.isOf(self)
+                && !lock.isHeldByCurrentThread()
                 && READ.get() != self;
     }
 
@@ -143,13 +146,13 @@ public final class ReadGate {
             reader = find(method);
             readers.put(method, reader);
         }
-        Handover handover = Handover.of(self);
-        if (handover != null) {
-            handover.acquireAndPin();
+        MovableObject movable = MovableObject.of(self);
+        if (movable != null) {
+            movable.acquireAndPin();
             try {
                 return reader.body.invokeExact(self, arguments);
             } finally {
-                handover.unpin();
+                movable.unpin();
             }
         }
         Object around = READ.get();

@@ -1,12 +1,13 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.format.ObjectCompaction;
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
-import dev.reknit.runtime.durable.lifecycle.SharedObjects;
+import dev.reknit.runtime.durable.lifecycle.OtherStores;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.durable.replica.ReplicaImage;
 import dev.reknit.runtime.encoding.FieldNotes;
@@ -38,7 +39,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
 
     /** Reads which objects a store has. Closing this leaves the store open. */
     public ReplicaCheckpoints(String name, Store from, Environment environment) {
-        store = DurableStore.open(name, from, environment);
+        store = DurableStore.open(name, from, environment, OtherStores.NONE, Compactor::new);
     }
 
     /** The hash of what a replica has saved. */
@@ -65,7 +66,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
     /** All objects, and for each whether it can be {@linkplain #read read}. The others have a journal that only their class can run. */
     public Map<Member, Boolean> objects() {
         Map<Member, Boolean> all = new HashMap<>();
-        store.identities().forEach(each -> all.put(SharedObjects.member(each), isReadable(compact(each))));
+        store.identities().forEach(each -> all.put(each.member(), isReadable(compact(each))));
         return all;
     }
 

@@ -2,8 +2,8 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.Redundant;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.lifecycle.Durables;
-import dev.reknit.runtime.durable.lifecycle.SubclassKind;
+import dev.reknit.runtime.durable.registry.Durables;
+import dev.reknit.runtime.durable.registry.SubclassKind;
 import dev.reknit.runtime.durable.replica.Replica;
 import dev.reknit.runtime.durable.replica.ReplicaMethod;
 import dev.reknit.runtime.durable.replica.ReplicaSet;

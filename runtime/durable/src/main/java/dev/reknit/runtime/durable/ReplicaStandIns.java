@@ -3,8 +3,8 @@ package dev.reknit.runtime.durable;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.context.DurableClass;
-import dev.reknit.runtime.durable.lifecycle.Durables;
-import dev.reknit.runtime.durable.lifecycle.ReplicatedInstances;
+import dev.reknit.runtime.durable.registry.Durables;
+import dev.reknit.runtime.durable.registry.StandInFactories;
 import dev.reknit.runtime.durable.replica.ReplicaImage;
 import dev.reknit.runtime.durable.replica.ReplicatedObject;
 import dev.reknit.runtime.durable.replica.StandIn;
@@ -35,7 +35,7 @@ public final class ReplicaStandIns {
     private final Map<String, Optional<DurableClass>> classes = new ConcurrentHashMap<>();
 
     /** By the name of the objects, a function from the key's text to a new instance; empty if it must not be used. */
-    private final Map<String, Optional<ReplicatedInstances.Factory>> factories = new ConcurrentHashMap<>();
+    private final Map<String, Optional<StandInFactories.Factory>> factories = new ConcurrentHashMap<>();
 
     /** Creates those of the store with a name. The loader finds classes that the application has not used yet. */
     public ReplicaStandIns(String name, ReplicatedStore store, @Nullable ClassLoader loader, Environment environment) {
@@ -67,7 +67,7 @@ public final class ReplicaStandIns {
                 classes.putIfAbsent(object.name(), load(object, state));
             }
             classes.getOrDefault(object.name(), Optional.empty())
-                    .map(type -> ReplicatedInstances.standInFactory(Durables.of(environment), type))
+                    .map(type -> StandInFactories.of(Durables.of(environment), type))
                     .ifPresent(factory -> {
                         StandIn trial = standIn(object);
                         var unused =

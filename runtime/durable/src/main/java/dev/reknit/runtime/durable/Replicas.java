@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable;
 
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.replica.ReplicaSet;
 
 /** Identifies the replicas of a {@link dev.reknit.Redundant} class, which are numbered from 0. Thread-safe. */
@@ -28,8 +27,7 @@ public final class Replicas {
      * @throws IllegalArgumentException if it has no replicas
      */
     public static int primary(Object object) {
-        DurableObject durable = DurableObject.of(object);
-        ReplicaSet replicas = durable == null ? null : durable.replicas();
+        ReplicaSet replicas = ReplicaSet.of(object);
         if (replicas == null) {
             throw new IllegalArgumentException(object.getClass().getName()
                     + " has no replicas; allowed: objects of woven classes that are annotated with @Redundant");

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Atomic;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
-import dev.reknit.runtime.durable.lifecycle.Durables;
+import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -46,7 +47,7 @@ class CompactionBackpressureTest {
     void stalledCompaction_blocksTheWriter_whichHoldsNoLock(boolean isAtomic, boolean usesNew) throws Exception {
         Trolley total = Trolley.of("total");
         DurableStore store = Durables.of(world.environment()).known(Stores.DEFAULT);
-        store.compactor().maxChangedObjects(LIMIT);
+        Compactor.of(store).maxChangedObjects(LIMIT);
         var unused = store.submit(resume::join);
         FutureTask<Boolean> writes = new FutureTask<>(() -> write(isAtomic, usesNew), true);
         Thread writer = new Thread(writes);

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Atomic;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
-import dev.reknit.runtime.durable.lifecycle.Durables;
+import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.store.Folder;
@@ -50,7 +51,7 @@ final class CompactionScenario implements CrashScenario {
     static void compact() {
         DurableStore store = Durables.of(Environment.current()).known(Stores.DEFAULT);
         if (store != null) {
-            Checkpoints.join(store.submit(store.compactor()::compact));
+            Checkpoints.join(store.submit(Compactor.of(store)::compact));
         }
     }
 

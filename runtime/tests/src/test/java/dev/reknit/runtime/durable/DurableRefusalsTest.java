@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.lifecycle.StoreBean;
+import dev.reknit.runtime.durable.monitor.StoreBean;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.store.StoreFailedException;
 import dev.reknit.testkit.crash.Fault;

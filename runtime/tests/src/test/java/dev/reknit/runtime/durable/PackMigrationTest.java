@@ -2,8 +2,9 @@ package dev.reknit.runtime.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
-import dev.reknit.runtime.durable.lifecycle.Durables;
+import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
@@ -47,7 +48,7 @@ class PackMigrationTest {
             try {
                 assertThat(Checkpoints.keys(Tab.class)).hasSize(FEW);
                 DurableStore store = Durables.of(world.environment()).known(Stores.DEFAULT);
-                Checkpoints.join(store.submit(() -> store.compactor().compact(FEW - 1)));
+                Checkpoints.join(store.submit(() -> Compactor.of(store).compact(FEW - 1)));
             } catch (StoreException crashed) {
                 assertThat(disk.isStruck()).isTrue();
             }
@@ -77,7 +78,7 @@ class PackMigrationTest {
         SimulatedDisk disk = new SimulatedDisk();
         try (World world = new World(disk)) {
             assertThat(Checkpoints.keys(Tab.class)).isEmpty();
-            Durables.of(world.environment()).known(Stores.DEFAULT).compactor().stop();
+            Compactor.of(Durables.of(world.environment()).known(Stores.DEFAULT)).stopping();
             for (int i = 0; i < objects; i++) {
                 Tab tab = new Tab(i);
                 tab.add();

@@ -8,7 +8,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.FormerNames;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
-import dev.reknit.runtime.durable.lifecycle.Durables;
+import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.StoreIndex;
-import dev.reknit.runtime.durable.lifecycle.Durables;
 import dev.reknit.runtime.durable.pack.Packs;
+import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.VirtualTime;

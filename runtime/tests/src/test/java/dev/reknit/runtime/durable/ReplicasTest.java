@@ -13,7 +13,7 @@ import dev.reknit.NoMajorityException;
 import dev.reknit.RateLimit;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.replica.ReplicaSet;
 import dev.reknit.runtime.event.InstanceEvent;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.redundancy.Aligned;
@@ -91,7 +91,7 @@ class ReplicasTest {
         till.add("a", 7);
         Checkpoints.checkpoint(till);
 
-        assertThat(DurableObject.of(till).replicas().standbys())
+        assertThat(ReplicaSet.of(till).standbys())
                 .extracting(each -> ((Till) each.self()).contents())
                 .containsOnly(shipped ? "{a=7}" : "{}");
     }

@@ -15,7 +15,7 @@ public final class LogCheckpoint {
     /** Returns whether an object is kept in the log and in packs, rather than in files of its own. */
     public static boolean isPacked(DurableObject durable) {
         return durable.key() != null
-                && durable.store().compactor().isEnabled()
+                && durable.store().context().isJournalBounded()
                 && durable.replicas() == null
                 && (durable.effects() != null || durable.origin().isObtainedByKey())
                 && durable.unsaved().volume().isSmall();
@@ -28,7 +28,7 @@ public final class LogCheckpoint {
             case EVERY, INTERVAL, EVENT, ASKED -> durable.origin().isObtainedByKey();
         };
         boolean isHandedOver =
-                reason == CheckpointReason.SHUTDOWN && durable.origin().handover() != null && durable.effects() != null;
+                reason == CheckpointReason.SHUTDOWN && durable.context().isMovable() && durable.effects() != null;
         return isImplicit
                 && !needed
                 && (isPacked(durable) || isHandedOver)

@@ -60,6 +60,11 @@ public final class Compactor implements StoreExtension {
         this.store = store;
     }
 
+    /** Returns the compactor of a store that was opened with one. */
+    public static Compactor of(DurableStore store) {
+        return Objects.requireNonNull(store.context().extension(Compactor.class));
+    }
+
     /** Enables compaction, if the store supports it. Its atomic calls in doubt have been resolved. */
     public void start(StoreSettings settings) {
         maxLogBytes = settings.bytes("maxLogBytes", MIN_LOG_BYTES, 0);
@@ -96,7 +101,8 @@ public final class Compactor implements StoreExtension {
     }
 
     /** Notes that checkpoint files have replaced the log before a position. */
-    public void replacedBefore(long position) {
+    @Override
+    public void pruning(long position) {
         neededFrom = position;
     }
 
@@ -109,8 +115,20 @@ public final class Compactor implements StoreExtension {
         }
     }
 
+    @Override
+    public void checkpointed() {
+        indexGrew();
+    }
+
+    @Override
+    public void removingFiles() {
+        if (store.store().first() > store.contents().leases().current().position() + 1) {
+            compact();
+        }
+    }
+
     /** Starts a compaction if the indexes take too much memory. */
-    public void indexGrew() {
+    private void indexGrew() {
         if (isEnabled()
                 && (store.index().size() - indexed > maxChangedObjects
                         || store.checkpointIndex().objects() > 2 * fileOwners + Compaction.MAX_FILE_OWNERS)) {
@@ -124,7 +142,8 @@ public final class Compactor implements StoreExtension {
      *
      * @param call the undo log of the thread's outermost call; null if there is none
      */
-    public void throttle(@Nullable UndoLog call) {
+    @Override
+    public void beforeIndexGrows(@Nullable UndoLog call) {
         indexGrew();
         if (!isBehind() || NestedRecoveries.isActive()) {
             return;
@@ -133,7 +152,7 @@ public final class Compactor implements StoreExtension {
             awaitRunning();
         } else {
             // Queued twice, to follow the tasks that the rest of the call adds, which may release locks.
-            call.afterwards(() -> call.afterwards(() -> throttle(null)));
+            call.afterwards(() -> call.afterwards(() -> beforeIndexGrows(null)));
         }
     }
 
@@ -155,7 +174,8 @@ public final class Compactor implements StoreExtension {
     }
 
     /** Lets a running compaction finish, so that short-lived programs compact too, and starts no other. */
-    public void stop() {
+    @Override
+    public void stopping() {
         stopped = true;
         awaitRunning();
     }

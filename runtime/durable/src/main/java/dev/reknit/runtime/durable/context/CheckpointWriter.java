@@ -1,5 +1,7 @@
 package dev.reknit.runtime.durable.context;
 
+import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Waiter;
 import dev.reknit.runtime.store.IoThread;
 import java.util.Objects;
@@ -110,6 +112,16 @@ public final class CheckpointWriter {
                 throw failure;
             }
             throw thrown;
+        }
+    }
+
+    /** Throws within a call, whose end an operation that waits for the writer would wait for in turn. */
+    public static void checkOutsideCalls() {
+        if (UndoLog.current() != null) {
+            throw new RefusedCallException(
+                    "Cannot checkpoint, release, remove or delete an object within a checkpointed call,"
+                            + " because these operations wait for the call to end. Do it after the call,"
+                            + " or use Checkpoints.request, which does not wait");
         }
     }
 

@@ -5,9 +5,7 @@ import dev.reknit.FormerNames;
 import dev.reknit.Key;
 import dev.reknit.OnDivergence;
 import dev.reknit.Recover;
-import dev.reknit.runtime.durable.Delivered;
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.Outbox;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.journal.JournaledMethods;
 import java.lang.invoke.MethodHandle;
@@ -17,13 +15,12 @@ import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,13 +31,11 @@ import org.jspecify.annotations.Nullable;
  * @param formerNames what they were called before
  * @param store the name of the store
  * @param every how many calls there may be between checkpoints; 0 for any number
- * @param intervalNanos how long it may take from a change to a checkpoint; 0 for ever, {@link Checkpointed#AUTO} for what {@link
- *     YoungDaly} says
+ * @param intervalNanos how long it may take from a change to a checkpoint; 0 for ever, {@link Checkpointed#AUTO} for what {@link YoungDaly} says
  * @param keep how many checkpoints are kept
  * @param classes the names of the classes that the state may have objects of
  * @param reflects whether the weaver has seen that its methods lead to writes by reflection
  * @param logsEffects whether its journaled calls write redo records, rather than commands
- * @param outboxes read the fields that have one, by their names
  * @param key reads the key; null if there is none
  */
 public record DurableClass(
@@ -57,7 +52,7 @@ public record DurableClass(
         boolean reflects,
         boolean logsEffects,
         JournaledMethods methods,
-        Map<String, MethodHandle> outboxes,
+
         @Nullable MethodHandle key) {
 
     /** The constant by which the weaver says so. */
@@ -77,9 +72,11 @@ public record DurableClass(
      *
      * @param lookup the class and its rights
      * @param classes separated by commas
+     * @param withBuiltIn adds the journaled methods that the runtime declares for the class
      * @throws IllegalStateException if they are not allowed
      */
-    public static DurableClass of(MethodHandles.Lookup lookup, String classes) {
+    public static DurableClass of(
+            MethodHandles.Lookup lookup, String classes, UnaryOperator<JournaledMethods> withBuiltIn) {
         Class<?> type = lookup.lookupClass();
         Checkpointed said = type.getAnnotation(Checkpointed.class);
         if (said == null) {
@@ -89,7 +86,7 @@ public record DurableClass(
         check(type, "interval", said.interval(), Checkpointed.AUTO);
         check(type, "keep", said.keep(), 1);
         FormerNames former = type.getAnnotation(FormerNames.class);
-        Map<String, MethodHandle> outboxes = outboxes(lookup);
+
         JournaledMethods methods = JournaledMethods.of(lookup);
         return new DurableClass(
                 type,
@@ -106,8 +103,7 @@ public record DurableClass(
                 names(type, classes),
                 hasMarker(type, REFLECTS),
                 hasMarker(type, EFFECTS),
-                outboxes.isEmpty() ? methods : Delivered.addTo(methods),
-                outboxes,
+                withBuiltIn.apply(methods),
                 key(lookup));
     }
 
@@ -155,45 +151,6 @@ public record DurableClass(
         return null;
     }
 
-    private static Map<String, MethodHandle> outboxes(MethodHandles.Lookup lookup) {
-        Map<String, MethodHandle> found = new LinkedHashMap<>();
-        for (Class<?> each = lookup.lookupClass(); each != null; each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
-                if (field.getType() != Outbox.class) {
-                    continue;
-                }
-                if (!Modifier.isFinal(field.getModifiers()) || Modifier.isStatic(field.getModifiers())) {
-                    throw new IllegalStateException(
-                            field + " is an outbox; allowed: a final field that the constructor sets, so that it"
-                                    + " has a handler after recovery");
-                }
-                if (found.put(field.getName(), getter(field, lookup)) != null) {
-                    throw new IllegalStateException(field
-                            + " is an outbox, and a subclass has one of that name; give one of them another name");
-                }
-            }
-        }
-        return found;
-    }
-
-    /** The outbox in a field of an object; if the field was renamed, the only one there is. */
-    public Outbox<?> outbox(Object object, String field) {
-        MethodHandle getter = outboxes.get(field);
-        if (getter == null && outboxes.size() == 1) {
-            getter = outboxes.values().iterator().next();
-        }
-        if (getter == null) {
-            throw new IllegalStateException("there is no outbox " + field + " in " + type.getName()
-                    + " any more, and there are " + outboxes.keySet() + "; give the field its old name");
-        }
-        try {
-            return (Outbox<?>) getter.invoke(object);
-        } catch (Throwable impossible) {
-            throw new IllegalStateException(
-                    "the outbox " + field + " of " + type.getName() + " cannot be read", impossible);
-        }
-    }
-
     /** The type of the key; null if objects of a class have none. */
     public static @Nullable Class<?> keyType(Class<?> type) {
         Field field = keyField(type);
@@ -208,7 +165,8 @@ public record DurableClass(
         return getter(field, lookup);
     }
 
-    private static MethodHandle getter(Field field, MethodHandles.Lookup lookup) {
+    /** Returns the getter of a field that a durable class declares or inherits. */
+    public static MethodHandle getter(Field field, MethodHandles.Lookup lookup) {
         try {
             return MethodHandles.privateLookupIn(field.getDeclaringClass(), lookup)
                     .unreflectGetter(field);
@@ -326,7 +284,6 @@ public record DurableClass(
                 reflects,
                 logsEffects,
                 methods,
-                outboxes,
                 key);
     }
 }

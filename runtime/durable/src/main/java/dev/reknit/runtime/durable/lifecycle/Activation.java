@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One thread's construction of an object that the runtime needs. Other threads wait for its end. */
-final class Activation {
+public final class Activation {
     private static final long DEADLOCK_CHECK_MILLIS = 250;
     private static final ThreadLocal<@Nullable Activation> CURRENT = new ThreadLocal<>();
 
@@ -24,20 +24,20 @@ final class Activation {
     private @Nullable UndoLog callerLog;
 
     /** Creates one for the calling thread. {@link ObjectOrigin} explains provisional objects. */
-    Activation(Identity identity, boolean replacesProvisional, boolean movable) {
+    public Activation(Identity identity, boolean replacesProvisional, boolean movable) {
         this.movable = movable;
         this.identity = identity;
         this.replacesProvisional = replacesProvisional;
     }
 
     /** Returns the calling thread's activation of an object; null if the application constructs it by itself. */
-    static @Nullable Activation of(Identity identity) {
+    public static @Nullable Activation of(Identity identity) {
         Activation current = CURRENT.get();
         return current != null && current.identity.equals(identity) ? current : null;
     }
 
-    /** Returns whether the object that this thread constructs gets a {@link Handover} in a shared store. */
-    static boolean isMovable(Identity identity) {
+    /** Returns whether the object that this thread constructs may move between the processes of a shared store. */
+    public static boolean isMovable(Identity identity) {
         Activation current = of(identity);
         return current != null && current.movable;
     }
@@ -48,12 +48,12 @@ final class Activation {
         return current != null && current.callerLog != null ? current.callerLog : UndoLog.current();
     }
 
-    boolean replacesProvisional() {
+    public boolean replacesProvisional() {
         return replacesProvisional;
     }
 
     /** Notes that another object has the identity, so that the constructor is about to throw. */
-    void lostTo(Object other) {
+    public void lostTo(Object other) {
         winner = other;
     }
 
@@ -61,7 +61,7 @@ final class Activation {
      * Returns the constructed object, or the one that had its identity first. Other threads share the object, so a
      * rollback of the caller must not undo its construction.
      */
-    Object run(Supplier<?> construction) {
+    public Object run(Supplier<?> construction) {
         Activation outer = CURRENT.get();
         callerLog = outermostLog();
         CURRENT.set(this);
@@ -83,16 +83,16 @@ final class Activation {
         }
     }
 
-    boolean isOfThisThread() {
+    public boolean isOfThisThread() {
         return thread == Thread.currentThread();
     }
 
-    void end() {
+    public void end() {
         ended.countDown();
     }
 
     /** Waits for the end, and preserves an interrupt. */
-    void await() {
+    public void await() {
         boolean interrupted = false;
         try (Waiter waiter = Waiter.begin(
                 () -> ended.getCount() == 0 ? null : thread, () -> "waits for " + identity + " to be loaded")) {

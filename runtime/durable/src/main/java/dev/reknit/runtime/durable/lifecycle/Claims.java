@@ -52,8 +52,7 @@ public final class Claims {
      *
      * @return the identity of the object that has it and may still be used; null if there is none any more
      */
-    @Nullable
-    Identity claim(DurableObject durable) {
+    public @Nullable Identity claim(DurableObject durable) {
         Identity holder = take(durable);
         if (holder != null && Activation.of(holder) == null && isLetGo(holder)) {
             holder = take(durable);
@@ -135,7 +134,7 @@ public final class Claims {
     }
 
     /** An object gives up its identity, or was not constructed after all. */
-    void leave(DurableObject durable) {
+    public void leave(DurableObject durable) {
         durable.context().holdsIdentity(false);
         durables.computeIfPresent(durable.identity(), (identity, there) -> there.refersTo(durable) ? null : there);
     }

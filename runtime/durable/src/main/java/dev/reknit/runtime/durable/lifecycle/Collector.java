@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
  * Asks the garbage collector whether somebody still refers to an object, before another one is refused because of it; as the JDK does before it says that
  * there is no memory for buffers. Only where that takes a moment: who constructs an object must not stop a program with a large heap.
  */
-final class Collector {
+public final class Collector {
     private static final long MOST_BYTES = 512L << 20;
     private static final int ATTEMPTS = 4;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -20,7 +20,7 @@ final class Collector {
      *
      * @param gone whether the weak reference to it was cleared
      */
-    static boolean hasTaken(BooleanSupplier gone) {
+    public static boolean hasTaken(BooleanSupplier gone) {
         return gone.getAsBoolean() || collect(gone);
     }
 

@@ -100,7 +100,7 @@ final class Deletion implements RecordEraser {
     void end() {
         store.contents().deleteObsolete();
         if (!identities.isEmpty()) {
-            store.compactor().erase(identities.keySet());
+            store.context().extensions().forEach(each -> each.erase(identities.keySet()));
             store.store().erase(this);
             identities.forEach((identity, position) -> store.index().removed().remove(identity.inLog(), position));
             store.directory().finished(identities.keySet());

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import dev.reknit.runtime.durable.Delivery;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.DurableParts;
 import dev.reknit.runtime.durable.changes.UnsavedState;
@@ -18,8 +17,10 @@ import dev.reknit.runtime.durable.commit.ReferredObjects;
 import dev.reknit.runtime.durable.commit.TakenBackParts;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.KeyConstructors;
 import dev.reknit.runtime.durable.context.Measures;
 import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.replica.ReplicaSet;
@@ -43,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +63,7 @@ public final class DurableObject implements JournalOwner {
     private final ObjectContext context;
     private final DurableStore store;
 
-    private CallJournal calls;
+    private final CallJournal calls;
 
     private final Triggers triggers;
     private final EarlyReads earlyReads;
@@ -71,9 +73,6 @@ public final class DurableObject implements JournalOwner {
     private final ObjectOrigin origin;
 
     private volatile UnsavedState unsaved;
-
-    /** Null unless it is the place of the primary among replicas. */
-    private @Nullable ReplicaSet replicas;
 
     /** The checkpoint that the next one may build on; null if it has to be a full one. */
     private @Nullable StoredCheckpoint base;
@@ -91,31 +90,26 @@ public final class DurableObject implements JournalOwner {
     private boolean used;
 
     /**
-     * Creates what belongs to an object that was just constructed.
+     * Creates the runtime's side of an object whose constructor is about to return.
      *
-     * @param made whether a container made its class
+     * @param types creates the serializers of its state, which resolve its references to other durable objects
+     * @param journal creates the journal of its calls, which logs either effects or commands
      */
-    DurableObject(Object object, DurableClass type, Identity identity, DurableStore store, boolean made) {
-        this(object, type, identity, store, made, null);
-    }
-
-    private DurableObject(
-            Object object,
-            DurableClass type,
-            Identity identity,
+    public DurableObject(
+            NewObject object,
             DurableStore store,
-            boolean made,
-            @Nullable StateTypes known) {
-        StateTypes types = known != null ? known : type.types().with(new References(this));
-        this.context = new ObjectContext(object, type, identity, store.context(), types, this::stop);
+            Function<DurableObject, StateTypes> types,
+            Function<DurableObject, CallJournal> journal) {
+        this.context = new ObjectContext(
+                object.self(), object.type(), object.identity(), store.context(), types.apply(this), this::stop);
         this.store = store;
-        this.origin = new ObjectOrigin(this, made);
+        this.origin = new ObjectOrigin(this, object.byContainer());
         this.hold = new Hold(this);
         this.takenBackParts = new TakenBackParts(this);
         this.earlyReads = new EarlyReads(this, store.store());
         this.triggers = new Triggers(this, store.environment());
         this.unsaved = new UnsavedState(this);
-        this.calls = known == null && type.logsEffects() ? new RedoJournal(this) : new CommandJournal(this);
+        this.calls = journal.apply(this);
     }
 
     /** That of an object; null if it is not durable. */
@@ -130,7 +124,7 @@ public final class DurableObject implements JournalOwner {
      *
      * @param names that its state was saved under before it had this one
      */
-    void listen(List<String> names) {
+    public void listen(List<String> names) {
         context.lock().listener(this);
         context.lock().refuse(null); // A superclass may not have known of this one.
         past = names;
@@ -173,16 +167,8 @@ public final class DurableObject implements JournalOwner {
                 redo.supersedeCommands();
             }
             context.recovered();
-            store.recovered(this);
-            if (acts) {
-                context.type()
-                        .outboxes()
-                        .keySet()
-                        .forEach(each -> context.type().outbox(self, each).open(this, self, each));
-            }
-            if (replicas != null) {
-                replicas.recovered(recovery.foundAny());
-            }
+
+            context.extensions().forEach(each -> each.recovered(recovery.foundAny()));
         } catch (Throwable failure) {
             context.recoveryFailed(failure);
             throw failure;
@@ -247,24 +233,14 @@ public final class DurableObject implements JournalOwner {
 
     // ---- replicas
 
-    /** Is the place of the primary of some replicas. Called before others know the object. */
-    public void lead(ReplicaSet all) {
-        replicas = all;
-        context.replicatedBehind(all::front);
-        calls = new CommandJournal(this);
-    }
-
-    /** Null if the object has none. */
     public @Nullable ReplicaSet replicas() {
-        return replicas;
+        return context.extension(ReplicaSet.class);
     }
 
-    /** Creates the place of a standby, which can be recovered as this object is, but has no claim to the identity and never writes. */
-    public DurableObject standby(Object replica, String whyClosed) {
-        DurableObject standby = new DurableObject(replica, type(), identity(), store, false, types());
-        standby.listen(past);
-        standby.journal().close(whyClosed);
-        return standby;
+    /** Makes this a standby of another object: it can be recovered in the same way, but never writes. */
+    public void standBy(DurableObject primary, String whyClosed) {
+        listen(primary.past);
+        context.journal().close(whyClosed);
     }
 
     /** Has the objects of two places change them. Locks and journals stay with the places; this thread holds both locks. */
@@ -480,8 +456,8 @@ public final class DurableObject implements JournalOwner {
      */
     public void release(Object self) {
         String why = context + " was released; construct another object to continue from its saved state";
-        List<Delivery<?>> deliveries = Delivery.of(this);
-        deliveries.forEach(Delivery::await);
+        boolean wasReady = context.isReady();
+        context.extensions().forEach(ObjectExtension::releasing);
         context.fence(why);
         InDoubtUnit.checkReleasable(this);
         try {
@@ -501,12 +477,14 @@ public final class DurableObject implements JournalOwner {
         }
         end(why);
         store.claims().leave(this);
-        deliveries.forEach(Delivery::tellLeft);
+        if (wasReady) {
+            context.extensions().forEach(ObjectExtension::released);
+        }
         Reference.reachabilityFence(self);
     }
 
     /** Is about to be deleted for good: nothing changes it any more. Waits for a call that goes on. */
-    void delete() {
+    public void delete() {
         String why = context + " was deleted; construct another object to start from the initial state";
         context.fenceAndClose(why);
     }
@@ -527,7 +505,7 @@ public final class DurableObject implements JournalOwner {
     }
 
     /** Returns whether a call has changed the object, or a journaled one has returned. */
-    boolean isUsed() {
+    public boolean isUsed() {
         return used || calls.count() > 0;
     }
 
@@ -565,7 +543,7 @@ public final class DurableObject implements JournalOwner {
 
     @Override
     public @Nullable String whyNotMade() {
-        return References.constructor(context.type().type()) == null ? References.WHY : null;
+        return KeyConstructors.of(context.type().type()) == null ? KeyConstructors.MISSING : null;
     }
 
     /** The store is closed. */
@@ -574,7 +552,7 @@ public final class DurableObject implements JournalOwner {
         context.journal().close("store " + store + " was closed");
     }
 
-    void end(String why) {
+    public void end(String why) {
         context.close(why);
     }
 
@@ -598,14 +576,14 @@ public final class DurableObject implements JournalOwner {
 
     @Override
     public boolean isOf(Object other) {
-        boolean is = context.object() == other || (replicas != null && replicas.front() == other);
+        boolean is = context.object() == other || context.front() == other;
         if (!is) {
-            Durables.of(store.environment())
-                    .tellNotDurable(
-                            other.getClass(),
-                            "has an object that is a copy of " + context
-                                    + ", created without a constructor, such as a test spy; use the object itself,"
-                                    + " or construct another");
+            NotDurableClasses.report(
+                    store.environment(),
+                    other.getClass(),
+                    "has an object that is a copy of " + context
+                            + ", created without a constructor, such as a test spy; use the object itself,"
+                            + " or construct another");
         }
         return is;
     }

@@ -1,18 +1,19 @@
 package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.Durability;
+import dev.reknit.Recover;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.BackupSchedule;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.ReflectedWrites;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.commit.SharedUnits;
-import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
+import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.FailureHistory;
+import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
-import dev.reknit.runtime.durable.context.SerialExecutor;
 import dev.reknit.runtime.durable.context.StoreContext;
+import dev.reknit.runtime.durable.context.StoreExtension;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.format.CheckpointIndex;
 import dev.reknit.runtime.durable.format.FormerNameResolver;
@@ -24,14 +25,12 @@ import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.metrics.StoreMeters;
+import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFailedException;
-import dev.reknit.runtime.time.Clock;
-import dev.reknit.runtime.view.StoreView;
-import dev.reknit.runtime.view.Viewed;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -40,20 +39,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A store, and the durable objects that live in it. Safe for use by several threads.
  */
-public final class DurableStore implements Viewed {
+public final class DurableStore {
     private static final int LAST_ROUNDS = 3;
 
     /** Pruning visits every indexed object, so it is spread over checkpoints at this rate. */
     private static final int OBJECTS_PER_CHECKPOINT = 64;
-
-    private static final long BEAN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final StoreContext context;
     private final String name;
@@ -64,46 +61,74 @@ public final class DurableStore implements Viewed {
     private final CheckpointIndex checkpointIndex;
     private final CheckpointDirectory directory;
     private final FormerNameResolver resolver;
-    private final Compactor compactor = new Compactor(this);
+    private final OtherStores others;
     private final SharedUnits units;
     private final LoggedLifetimes lifetimes;
     private final Claims claims;
-    private final UnclaimedNames unclaimed = new UnclaimedNames(this);
+    private final UnclaimedNames unclaimed;
 
     private final CheckpointWriter writer;
     private final AtomicInteger users = new AtomicInteger();
-
-    /** Null unless this is the store of one object of a shared store. */
-    private final @Nullable SharedObjects shared;
 
     /** How long it took to look who is in it. */
     private long tookNanos;
 
     private int unprunedCheckpoints;
 
-    private volatile @Nullable BackupSchedule backups;
+    public StoreContext context() {
+        return context;
+    }
 
-    private DurableStore(String name, Store store, Environment environment, @Nullable SharedObjects shared) {
-        this.shared = shared;
-        this.writer = shared != null
-                ? new CheckpointWriter(new SerialExecutor(SharedObjects.CHECKPOINTS))
-                : new CheckpointWriter(name);
-        StoreContext.Monitoring monitoring =
-                shared != null ? shared.monitoring() : monitoring(name, store, environment);
-        this.context = new StoreContext(name, store, environment, writer, monitoring, shared != null);
+    private DurableStore(String name, Function<DurableStore, StoreContext> creation, OtherStores others) {
+        this.context = creation.apply(this);
+        this.others = others;
         this.name = name;
-        this.store = store;
-        this.environment = environment;
+        this.store = context.store();
+        this.environment = context.environment();
+        this.writer = context.writer();
         this.contents = context.contents();
         this.index = contents.log();
         this.checkpointIndex = contents.files();
         this.directory = contents.directory();
         this.resolver = contents.resolver();
         this.claims = new Claims(resolver);
+        this.unclaimed = new UnclaimedNames(context);
         this.units = new SharedUnits(name, store, index);
-
         this.lifetimes = new LoggedLifetimes(store, environment);
-        context.extend(compactor);
+    }
+
+    /**
+     * Opens a store that belongs to this process: builds its index, and completes interrupted deletions.
+     *
+     * @param packs creates the extension that manages the store's packs, which a deletion has to rewrite
+     * @throws StoreException if the store cannot be read
+     */
+    public static DurableStore open(
+            String name,
+            Store store,
+            Environment environment,
+            OtherStores others,
+            Function<DurableStore, StoreExtension> packs) {
+        DurableStore opened = new DurableStore(
+                name,
+                self -> new StoreContext(
+                        name,
+                        store,
+                        environment,
+                        new CheckpointWriter(name),
+                        self.monitoring(name, store, environment),
+                        false),
+                others);
+        opened.context.extend(packs.apply(opened));
+        opened.look();
+        return opened;
+    }
+
+    /** Opens the store of {@linkplain StoreContext#isOfOneObject one object}, which has no packs. */
+    public static DurableStore openForOneObject(StoreContext context, OtherStores others) {
+        DurableStore opened = new DurableStore(context.toString(), self -> context, others);
+        opened.look();
+        return opened;
     }
 
     private StoreContext.Monitoring monitoring(String name, Store store, Environment environment) {
@@ -116,39 +141,84 @@ public final class DurableStore implements Viewed {
                 () -> isClosed()
                         ? 0
                         : durables().stream()
-                                .mapToLong(each -> each.measures().changes())
+                                .mapToLong(each -> each.context().measures().changes())
                                 .sum()));
     }
 
-    public StoreContext context() {
-        return context;
+    /**
+     * Asks the deciding stores for the outcomes of the transactions that this store has only prepared.
+     *
+     * @throws StoreException if one of them cannot be opened
+     */
+    public void resolveInDoubt(@Nullable ClassLoader loader) {
+        units.settle(other -> others.open(other, loader));
+    }
+
+    /** Lets the extensions delay a thread that is about to add an object or a tombstone to the index. */
+    void throttle() {
+        context.extensions().forEach(each -> each.beforeIndexGrows(Activation.outermostLog()));
     }
 
     /**
-     * Takes up a store: looks who is in it.
+     * Gives a new object its identity, its stored state and an open journal.
      *
-     * @throws StoreException if it cannot be read
+     * @param claim claims the identity, and returns as this method does
+     * @return the identity of a live object that prevents this; otherwise null
      */
-    public static DurableStore open(String name, Store store, Environment environment) {
-        DurableStore opened = open(name, store, environment, null);
-        environment.states().replaceNamed(name, DurableStore.class, opened);
-        return opened;
+    public @Nullable Identity admit(
+            DurableObject durable, NewObject object, Function<DurableObject, @Nullable Identity> claim) {
+        DurableClass type = object.type();
+        InstanceLock lock = durable.context().lock();
+        lock.lock(); // First, so that a thread which finds the claim can wait for the recovery.
+        try {
+            Identity other = claim.apply(durable);
+            if (other != null) {
+                return other;
+            }
+            writer.awaitClosedObjects();
+            durable.listen(resolver.begin(object.identity(), type.formerNames()));
+            unclaimed.claim(type, object.identity());
+            if (object.replicas() != null) {
+                object.replicas().accept(durable);
+            }
+            if (type.recover() == Recover.AUTO || !context.hasAnythingOf(object.identity())) {
+                NestedRecoveries.recover(durable, object.self());
+            } else {
+                durable.waitForRecovery();
+            }
+            durable.context().extensions().forEach(ObjectExtension::constructorReturned);
+            return null;
+        } catch (Throwable failure) {
+            claims.leave(durable);
+            throw failure;
+        } finally {
+            lock.unlock();
+        }
     }
 
-    static DurableStore open(String name, Store store, Environment environment, @Nullable SharedObjects shared) {
-        DurableStore opened = new DurableStore(name, store, environment, shared);
-        opened.look();
-        return opened;
-    }
-
-    /** Has it backed up as it is configured. */
-    void scheduleBackups(@Nullable ClassLoader loader) {
-        backups = BackupSchedule.of(name, this, loader);
-    }
-
-    /** How it is backed up; null if that is not configured. */
-    public @Nullable BackupSchedule backups() {
-        return backups;
+    /** Checkpoints the objects that have changed, and waits for that; returns how many objects were ready. */
+    public static int checkpointAll(List<DurableObject> durables) {
+        List<CompletableFuture<@Nullable Void>> under = new ArrayList<>();
+        for (DurableObject each : durables) {
+            if (each.state() == ObjectState.READY) {
+                under.add(each.request(CheckpointReason.ASKED, false));
+            }
+        }
+        RuntimeException failure = null;
+        for (CompletableFuture<@Nullable Void> each : under) {
+            try {
+                CheckpointWriter.join(each);
+            } catch (RuntimeException one) {
+                failure = failure == null ? one : failure;
+                if (failure != one) {
+                    failure.addSuppressed(one);
+                }
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return under.size();
     }
 
     /** What is counted and measured of all its objects. */
@@ -156,21 +226,14 @@ public final class DurableStore implements Viewed {
         return context.meters();
     }
 
-    /** Tells that it was opened, and shows it to JMX, a second later, so that it costs no start-up of a program that ends at once. */
-    void show() {
+    /** Reports that the application has opened the store, and the stored classes that it has not woven. */
+    public void announce(@Nullable ClassLoader loader) {
+        unclaimed.reportUnwoven(loader);
         lifetimes.begin();
         if (environment.wants(StoreEvent.Opened.class)) {
             environment.publish(new StoreEvent.Opened(
                     name, store.toString(), checkpointIndex.objects(), index.entries(), tookNanos));
         }
-        if (environment == Environment.system()) {
-            var unused = environment.scheduler().schedule(BEAN_NANOS, () -> StoreBean.register(this));
-        }
-    }
-
-    @Override
-    public List<StoreView> views(String called, Clock clock) {
-        return List.of(new StoreBean(this).view(name));
     }
 
     private void look() {
@@ -189,7 +252,7 @@ public final class DurableStore implements Viewed {
         contents.missingCheckpoints().forEach(this::tell);
         if (!store.isStandby()) {
             directory.complete(store, checkpointIndex);
-            if (shared == null) { // Loading and releasing an object write nothing.
+            if (!context.isOfOneObject()) { // Loading and releasing an object write nothing.
                 context.failureHistory().begin(store);
             }
 
@@ -285,7 +348,7 @@ public final class DurableStore implements Viewed {
     /** Takes up a checkpoint that was written. */
     public void written(StoredCheckpoint generation) {
         checkpointIndex.add(generation);
-        compactor.indexGrew();
+        context.extensions().forEach(StoreExtension::checkpointed);
     }
 
     /**
@@ -323,8 +386,8 @@ public final class DurableStore implements Viewed {
         unprunedCheckpoints = 0;
         contents.deleteObsolete();
         long needed = checkpointIndex.neededFrom(index, settled());
-        compactor.replacedBefore(needed);
-        units.carry(needed, Durables.of(environment)::known);
+        context.extensions().forEach(each -> each.pruning(needed));
+        units.carry(needed, others::ifOpen);
         lifetimes.carry(needed);
         store.prune(directory.carriedBefore(store, needed));
     }
@@ -332,7 +395,7 @@ public final class DurableStore implements Viewed {
     /** Prunes the log that packs have replaced, after appending again the records that belong to no object. */
     public void prunePacked(long before) {
         contents.deleteObsolete();
-        units.carry(before, Durables.of(environment)::known);
+        units.carry(before, others::ifOpen);
         lifetimes.carry(before);
         directory.carryPast(store, before);
         context.failureHistory().carry(store);
@@ -360,9 +423,9 @@ public final class DurableStore implements Viewed {
     }
 
     /** The program ends: writes checkpoints of what was changed. Objects stay as they are, for calls may go on until the process is gone. */
-    synchronized void end() {
+    public synchronized void end() {
         if (!isClosed()) {
-            compactor.stop();
+            context.extensions().forEach(StoreExtension::stopping);
             context.markEnding();
             saveChanged();
             try {
@@ -370,10 +433,7 @@ public final class DurableStore implements Viewed {
             } catch (StoreFailedException told) {
                 return;
             }
-            BackupSchedule schedule = backups;
-            if (schedule != null) {
-                schedule.end();
-            }
+            context.extensions().forEach(StoreExtension::exited);
         }
     }
 
@@ -384,17 +444,14 @@ public final class DurableStore implements Viewed {
 
     /** Writes checkpoints of what was changed, and lets go of the store, which is about to be closed. */
     public synchronized void close() {
-        compactor.stop();
+        context.extensions().forEach(StoreExtension::stopping);
         context.markClosed();
-        environment.states().removeNamed(name, DurableStore.class, this);
+
         saveChanged();
         durables().forEach(DurableObject::close);
         writer.shutdown();
         endRun(Durability.ASYNC);
-        BackupSchedule schedule = backups;
-        if (schedule != null) {
-            schedule.close();
-        }
+        context.extensions().forEach(StoreExtension::closed);
     }
 
     private void saveChanged() {
@@ -405,7 +462,7 @@ public final class DurableStore implements Viewed {
     }
 
     private void endRun(Durability durability) {
-        if (shared == null && store.failure() == null) {
+        if (!context.isOfOneObject() && store.failure() == null) {
             lifetimes.end();
             context.failureHistory().end(store, durability);
         }
@@ -450,22 +507,22 @@ public final class DurableStore implements Viewed {
     }
 
     /** Keeps the store from being closed because nobody uses it. */
-    DurableStore enter() {
+    public DurableStore enter() {
         users.incrementAndGet();
         return this;
     }
 
     /** Undoes {@link #enter}. */
-    void leave() {
+    public void leave() {
         users.decrementAndGet();
     }
 
-    boolean isEntered() {
+    public boolean isEntered() {
         return users.get() > 0;
     }
 
     /** Whether nobody refers to an object of it, or is about to have one. */
-    boolean isUnused() {
+    public boolean isUnused() {
         return users.get() == 0 && durables().stream().allMatch(DurableObject::isGone);
     }
 
@@ -483,20 +540,12 @@ public final class DurableStore implements Viewed {
         return contents;
     }
 
-    public Compactor compactor() {
-        return compactor;
-    }
-
     public Claims claims() {
         return claims;
     }
 
     public Set<Object> holds() {
         return context.pins();
-    }
-
-    UnclaimedNames unclaimed() {
-        return unclaimed;
     }
 
     public Store store() {
@@ -515,25 +564,9 @@ public final class DurableStore implements Viewed {
         return checkpointIndex;
     }
 
-    @Nullable
-    SharedObjects shared() {
-        return shared;
-    }
-
-    void recovered(DurableObject durable) {
-        if (shared != null) {
-            shared.recovered(durable);
-        }
-    }
-
     /** Whether it has one object only, which another process may take over. */
     public boolean isOfOneObject() {
-        return shared != null;
-    }
-
-    /** The atomic units that other stores take part in. */
-    SharedUnits units() {
-        return units;
+        return context.isOfOneObject();
     }
 
     public FailureHistory failureHistory() {

@@ -24,7 +24,7 @@ public final class NestedRecoveries {
     }
 
     /** Constructs an object that another refers to. */
-    static Object within(Supplier<Object> construction) {
+    public static Object within(Supplier<Object> construction) {
         NestedRecoveries around = THREADS.get();
         if (around != null) {
             around.depth++;

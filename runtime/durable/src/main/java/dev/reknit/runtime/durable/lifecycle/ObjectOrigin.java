@@ -3,13 +3,16 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
+import dev.reknit.runtime.encoding.GraphDecoding;
+import dev.reknit.runtime.encoding.GraphEncoding;
+import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.UndoLog;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Who has constructed a durable object. One that a container or a recovery has constructed is provisional: it passes its
@@ -47,17 +50,12 @@ public final class ObjectOrigin {
         factoryReturned();
     }
 
-    /** Returns null unless the object moves between the processes of a shared store. */
-    public @Nullable Handover handover() {
-        return durable.lock().residence() instanceof Handover own ? own : null;
-    }
-
     public boolean comesBack() {
         return durable.context().reloads();
     }
 
     /** Continues the origin of the same Java object before it was handed over. */
-    void succeed(ObjectOrigin earlier) {
+    public void succeed(ObjectOrigin earlier) {
         if (earlier.isObtainedByKey()) {
             durable.context().obtainedByKey();
         }
@@ -65,10 +63,6 @@ public final class ObjectOrigin {
             durable.context().provisional();
         }
         referring.addAll(List.copyOf(earlier.referring));
-    }
-
-    void constructorReturned() {
-        durable.context().extensions().forEach(ObjectExtension::constructorReturned);
     }
 
     private void factoryReturned() {
@@ -81,7 +75,7 @@ public final class ObjectOrigin {
     }
 
     /** Closes the object in favour of a newer one with its identity, if that loses nothing; returns whether it did. */
-    boolean givesWay(DurableObject to) {
+    public boolean givesWay(DurableObject to) {
         // Does not wait for the lock, whose holder may be waiting for the store.
         if (!isProvisional() || to.origin().byContainer || !durable.lock().tryLock()) {
             return false;
@@ -99,23 +93,28 @@ public final class ObjectOrigin {
         }
     }
 
-    /** Redirects the references to the object that gave way to this one. */
-    void takePlace() {
-        List.copyOf(referring).forEach(References::renew);
+    /** Redirects the references to the object that gave way to this one, and joins the thread's transaction. */
+    public void constructedByApplication(Object self) {
+        List.copyOf(referring).forEach(ObjectOrigin::renew);
+        UndoLog log = UndoLog.current();
+        HeldLocks unit = log == null ? null : log.unit();
+        if (log != null && unit != null) {
+            constructedIn(log, unit, self);
+        }
     }
 
-    void madeForAnother() {
+    public void madeForAnother() {
         durable.context().provisional();
         factoryReturned();
     }
 
     /** Notes that the object got a state which an earlier release saved with another object. */
-    void tookOver() {
+    public void tookOver() {
         tookOver = true;
         durable.measures().changed();
     }
 
-    void referredToBy(DurableObject other) {
+    public void referredToBy(DurableObject other) {
         if (other != durable && isProvisional()) {
             referring.add(other);
         }
@@ -127,7 +126,7 @@ public final class ObjectOrigin {
     }
 
     /** Has a new object saved with the unit that constructed it. */
-    void constructedIn(UndoLog log, HeldLocks unit, Object self) {
+    private void constructedIn(UndoLog log, HeldLocks unit, Object self) {
         if (durable.isOnlyConstructed() && unit instanceof AtomicUnit atomic) {
             inUnit = true;
             atomic.lock(self, atomic.site());
@@ -150,5 +149,28 @@ public final class ObjectOrigin {
         }
         durable.doubt(durable + " was constructed by an atomic method that failed; construct it again");
         durable.store().claims().leave(durable);
+    }
+
+    /**
+     * Has an object refer to those that are alive now, in the place of those that were made for it. What it holds is made anew.
+     */
+    private static void renew(DurableObject durable) {
+        Object self = durable.object();
+        if (self == null) {
+            return;
+        }
+        durable.lock().lock();
+        try {
+            GraphDecoding decoding = new GraphDecoding(durable.types());
+            GraphEncoding encoding = new GraphEncoding(
+                    ObjectTable.lookingOn(),
+                    (type, bytes, length) -> decoding.record(type, Arrays.copyOf(bytes, length)));
+            long number = encoding.root(self);
+            encoding.finish();
+            decoding.fill(self, number);
+            durable.unsaved().renewed();
+        } finally {
+            durable.lock().unlock();
+        }
     }
 }

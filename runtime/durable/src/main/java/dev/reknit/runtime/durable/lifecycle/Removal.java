@@ -1,8 +1,9 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.commit.InDoubtUnit;
+import dev.reknit.runtime.durable.context.CheckpointWriter;
+import dev.reknit.runtime.durable.context.StoreExtension;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ final class Removal {
     /** Returns whether the object existed, once its removal is durable. */
     boolean run() {
         store.store().checkAvailable();
-        store.compactor().throttle(Activation.outermostLog());
+        store.throttle();
         List<DurableObject> live = store.claims().keep(identities);
         existed = !live.isEmpty();
         CompletableFuture<@Nullable Void> withFiles = null;
@@ -41,7 +42,7 @@ final class Removal {
                 appendTombstones();
             } else {
                 withFiles = store.submit(this::removeWithFiles);
-                Checkpoints.join(withFiles);
+                CheckpointWriter.join(withFiles);
             }
             return existed;
         } finally {
@@ -53,9 +54,7 @@ final class Removal {
 
     private void removeWithFiles() {
         try {
-            if (store.store().first() > store.contents().leases().current().position() + 1) {
-                store.compactor().compact(); // Its file may be the only one that accounts for the pruned log.
-            }
+            store.context().extensions().forEach(StoreExtension::removingFiles);
             appendTombstones();
             identities.forEach(
                     each -> store.contents().discard(store.checkpointIndex().take(each, any -> true)));

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.MissingWeaving;
 import dev.reknit.runtime.store.StoreException;
@@ -21,10 +22,10 @@ final class UnclaimedNames {
     private static final Pattern CLASS =
             Pattern.compile("([\\p{javaJavaIdentifierPart}]+\\.)*\\p{javaUpperCase}[\\p{javaJavaIdentifierPart}]*");
 
-    private final DurableStore store;
+    private final StoreContext store;
     private final Set<String> claimed = new HashSet<>();
 
-    UnclaimedNames(DurableStore store) {
+    UnclaimedNames(StoreContext store) {
         this.store = store;
     }
 

@@ -1,7 +1,10 @@
 package dev.reknit.runtime.durable.replica;
 
-import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.context.CheckpointWriter;
+import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateImage;
@@ -22,7 +25,7 @@ public final class DurableTransfer implements StateTransfer {
 
     /** The messages of an outbox would be delivered twice. */
     private static boolean isCopied(@Nullable DurableObject durable) {
-        return durable != null && durable.type().outboxes().isEmpty();
+        return durable != null && OutboxFields.of(durable.type()).isEmpty();
     }
 
     @Override
@@ -38,7 +41,9 @@ public final class DurableTransfer implements StateTransfer {
         } finally {
             target.lock().unlock();
         }
-        Checkpoints.checkpoint(to);
+        CheckpointWriter.checkOutsideCalls();
+        CheckpointWriter.join(MovableObject.whileHere(
+                to, () -> Objects.requireNonNull(DurableObject.of(to)).request(CheckpointReason.ASKED, true)));
     }
 
     private static StateImage image(DurableObject source) throws InterruptedException {

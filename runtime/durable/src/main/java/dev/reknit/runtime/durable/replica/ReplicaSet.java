@@ -5,8 +5,12 @@ import dev.reknit.Standby;
 import dev.reknit.Strategy;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.ReplicaEvent;
+import dev.reknit.runtime.durable.commands.CommandJournal;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.NewObject;
 import dev.reknit.runtime.encoding.StateImage;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.ValueCopier;
@@ -41,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Budhiraja, Marzullo, Schneider, Toueg, <cite>The primary-backup approach</cite>, in Distributed Systems, 1993.
  * </ol>
  */
-public final class ReplicaSet {
+public final class ReplicaSet implements ObjectExtension {
     private static final long COPIED_BYTES_PER_CALL = 2 << 10;
     private static final long MANY = 1_000;
     private static final String STANDBY =
@@ -86,14 +90,32 @@ public final class ReplicaSet {
      */
     public void begin(DurableObject durable) {
         ((Tracked) front).reknit$lock(lock);
-        durable.lead(this);
+        durable.context().replicatedBehind(this::front);
+        durable.context().extend(this);
         primary.place(durable);
         copier = new ValueCopier(durable.types());
         birth = image(primary);
         for (Replica each : standbys()) {
-            each.place(durable.standby(each.self(), STANDBY));
+            each.place(standbyOf(durable, each.self()));
             each.apart(() -> separate(each));
         }
+    }
+
+    /** Returns null unless an object has replicas in this process. */
+    public static @Nullable ReplicaSet of(Object object) {
+        DurableObject durable = DurableObject.of(object);
+        return durable == null ? null : durable.context().extension(ReplicaSet.class);
+    }
+
+    private static DurableObject standbyOf(DurableObject primary, Object replica) {
+        ObjectContext context = primary.context();
+        DurableObject standby = new DurableObject(
+                new NewObject(replica, context.type(), context.identity()),
+                primary.store(),
+                any -> context.types(),
+                CommandJournal::new);
+        standby.standBy(primary, STANDBY);
+        return standby;
     }
 
     private void separate(Replica replica) {
@@ -116,6 +138,7 @@ public final class ReplicaSet {
      *
      * @param comesBack whether it has got a saved state
      */
+    @Override
     public void recovered(boolean comesBack) {
         ship();
         if (isHot()) {
@@ -129,6 +152,11 @@ public final class ReplicaSet {
                 }
             }
         }
+    }
+
+    @Override
+    public void checkpointed() {
+        ship();
     }
 
     /** Has warm standbys load the newest checkpoint, while calls go on. Called by the thread that has written it. */

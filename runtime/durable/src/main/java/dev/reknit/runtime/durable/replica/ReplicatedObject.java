@@ -5,7 +5,7 @@ import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.ReadGate;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.format.EncodedRecords;
-import dev.reknit.runtime.durable.lifecycle.SharedObjects;
+import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.Settling;
@@ -101,7 +101,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             return store.call(this, call, method, memory);
         });
         this.type = type;
-        this.member = SharedObjects.member(identity);
+        this.member = identity.member();
         this.variant = Variant.of(self, type.type());
         this.parts = new ReplicaParts(self, identity, types);
         journal.close(CLOSED);
@@ -114,7 +114,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
      */
     public static ReplicatedObject construct(
             Object self, DurableClass type, Identity identity, ReplicatedStore store, Environment environment) {
-        if (!type.outboxes().isEmpty()) {
+        if (!OutboxFields.of(type).isEmpty()) {
             throw new IllegalStateException(type.type().getName() + " has an Outbox, which every machine would"
                     + " deliver. Let the caller of the journaled method send its messages");
         }

@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.RestorePoint;
 import dev.reknit.runtime.durable.RestorePoints;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.durable.StoreRestore;
+import dev.reknit.runtime.durable.backup.BackupExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.history.Archive;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
@@ -121,7 +122,7 @@ public final class LiveRestore {
         Identity identity = first.identity();
         Timeline own =
                 new Timeline(List.of(store.store()), moment, Set.of(), 0, identity).includingPartnersOf(identity);
-        BackupSchedule schedule = store.backups();
+        BackupSchedule schedule = BackupExtension.scheduleOf(store.context());
         if (schedule == null || hasAll(own)) {
             return load(own, own.withPartners(identity));
         }

@@ -8,6 +8,7 @@ import dev.reknit.runtime.durable.commit.CheckpointAppender;
 import dev.reknit.runtime.durable.history.PastState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.Recovery;
+import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.event.RecoveryEvent;
@@ -47,10 +48,8 @@ final class RestoredObject implements ReplayListener {
         }
         unsaved.keep(taken, position);
         present = taken;
-        durable.type()
-                .outboxes()
-                .keySet()
-                .forEach(each -> durable.type().outbox(self, each).queues().forEach(this::spare));
+        OutboxFields.of(durable.type())
+                .forEach(self, (outbox, field) -> outbox.queues().forEach(this::spare));
     }
 
     private EncodedCheckpoint takeAll() {

@@ -1,4 +1,4 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.registry;
 
 import dev.reknit.runtime.GeneratedClasses;
 import java.util.Arrays;

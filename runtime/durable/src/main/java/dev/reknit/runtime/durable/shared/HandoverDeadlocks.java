@@ -1,4 +1,4 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.shared;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;

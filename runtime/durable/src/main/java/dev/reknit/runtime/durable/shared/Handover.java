@@ -1,14 +1,17 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.shared;
 
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.lifecycle.NewObject;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.SharedStore.Ownership;
 import java.util.ArrayList;
@@ -18,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * DurableObject}. That happens with the object's lock held, so each acquisition serves at least one call. An object that
  * was taken over after the lease expired is reloaded in the same way.
  *
- * <p>Getters and outbox handlers run without the lock, and <i>pin</i> the object instead. Thread-safe.
+ * <p>Thread-safe.
  */
-public final class Handover implements Residence, ObjectExtension {
+final class Handover implements MovableObject, ObjectExtension {
     /** How long an attempt holds new calls back for running ones, which may be waiting for them. */
     private static final long ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -39,7 +41,7 @@ public final class Handover implements Residence, ObjectExtension {
     private static final long PIN_POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
     private static final ThreadLocal<List<Handover>> PINNED = ThreadLocal.withInitial(ArrayList::new);
 
-    private final SharedObjects shared;
+    private final SharedHome shared;
     private final Object self;
     private final InstanceLock lock;
     private final ConstructedState constructed;
@@ -59,7 +61,7 @@ public final class Handover implements Residence, ObjectExtension {
     /** Whether the state in memory is still that of the constructor. */
     private boolean pristine = true;
 
-    Handover(SharedObjects shared, DurableObject durable, Object self) {
+    Handover(SharedHome shared, DurableObject durable, Object self) {
         this.shared = shared;
         this.durable = durable;
         this.self = self;
@@ -68,25 +70,6 @@ public final class Handover implements Residence, ObjectExtension {
         this.constructed = new ConstructedState(durable, self);
         lock.residence(this);
         durable.context().extend(this);
-    }
-
-    /** Returns null unless an object is movable. */
-    public static @Nullable Handover of(Object object) {
-        return InstanceLock.of(object).residence() instanceof Handover own ? own : null;
-    }
-
-    /** Runs a task while any kind of object is in this process. */
-    public static <T> T whileHere(Object object, Supplier<T> task) {
-        Handover handover = of(object);
-        if (handover == null || handover.isUsedByThisThread()) {
-            return task.get();
-        }
-        handover.acquireAndPin();
-        try {
-            return task.get();
-        } finally {
-            handover.unpin();
-        }
     }
 
     /** A thread with a pin does not wait, since a handover may be waiting for it. */
@@ -112,7 +95,7 @@ public final class Handover implements Residence, ObjectExtension {
         }
     }
 
-    /** Brings the object here, and keeps it until {@link #unpin}. */
+    @Override
     public void acquireAndPin() {
         pin();
         boolean here = false;
@@ -138,7 +121,7 @@ public final class Handover implements Residence, ObjectExtension {
         }
     }
 
-    /** Keeps the object until {@link #unpin}, if it is here. */
+    @Override
     public void pin() {
         awaitHandover();
         addPin();
@@ -149,17 +132,19 @@ public final class Handover implements Residence, ObjectExtension {
         pins.incrementAndGet();
     }
 
+    @Override
     public void unpin() {
         pins.decrementAndGet();
         PINNED.get().remove(this);
     }
 
-    /** Returns whether this thread is within a call on the object, or has pinned it. */
+    @Override
     public boolean isUsedByThisThread() {
         return lock.isHeldByCurrentThread() || PINNED.get().contains(this);
     }
 
     /** Returns whether the object needs no reload. Asks the store if the lease may have expired. */
+    @Override
     public boolean isHere() {
         Ownership own = ownership;
         return (own != null && own.isCertain()) || hasEnded() || (own != null && own.confirm());
@@ -171,9 +156,10 @@ public final class Handover implements Residence, ObjectExtension {
         }
         Identity identity = durable.identity();
         DurableStore store = shared.enter(durable.type(), identity, true);
-        DurableObject next = new DurableObject(self, durable.type(), identity, store, false);
+        DurableObject next = shared.assemble(new NewObject(self, durable.type(), identity), store);
         try {
-            List<String> past = store.resolver().begin(identity, durable.type().formerNames());
+            List<String> past =
+                    store.contents().resolver().begin(identity, durable.type().formerNames());
             boolean isSaved = store.hasAnythingOf(next);
             next.context().extend(this);
             next.origin().succeed(durable.origin());
@@ -200,7 +186,7 @@ public final class Handover implements Residence, ObjectExtension {
     /** Starts an attempt to hand the object over. The store repeats the request for as long as a process waits. */
     void wanted() {
         if (System.nanoTime() - nextAttemptNanos >= 0 && !attempting.getAndSet(true)) {
-            SharedObjects.HANDOVERS.execute(this::attempt);
+            SharedHome.HANDOVERS.execute(this::attempt);
         }
     }
 

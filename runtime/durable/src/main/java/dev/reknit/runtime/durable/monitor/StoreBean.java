@@ -1,11 +1,14 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.monitor;
 
 import dev.reknit.runtime.durable.BackupSchedule;
 import dev.reknit.runtime.durable.CheckpointStatus;
-import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.StoreMXBean;
+import dev.reknit.runtime.durable.backup.BackupExtension;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.Measures;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.jmx.DescribedBean;
@@ -165,29 +168,29 @@ public final class StoreBean implements StoreMXBean {
 
     @Override
     public void checkpoint(String object) {
-        Checkpoints.join(find(object).request(CheckpointReason.ASKED, true));
+        CheckpointWriter.join(find(object).request(CheckpointReason.ASKED, true));
     }
 
     @Override
     public int checkpointAll() {
-        return Checkpoints.checkpointAll(store.durables());
+        return DurableStore.checkpointAll(store.durables());
     }
 
     @Override
     public String getBackupTarget() {
-        BackupSchedule backups = store.backups();
+        BackupSchedule backups = BackupExtension.scheduleOf(store.context());
         return backups == null ? "" : backups.target().absolute();
     }
 
     @Override
     public String getBackupFailure() {
-        BackupSchedule backups = store.backups();
+        BackupSchedule backups = BackupExtension.scheduleOf(store.context());
         return backups == null ? "" : backups.lastFailure();
     }
 
     @Override
     public long backUp() {
-        BackupSchedule backups = store.backups();
+        BackupSchedule backups = BackupExtension.scheduleOf(store.context());
         if (backups == null) {
             throw new IllegalStateException("This store has no backup target; set reknit.store.<name>.backup.to");
         }

@@ -1,11 +1,15 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.registry;
 
-import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
-import dev.reknit.runtime.durable.context.ObjectState;
-import dev.reknit.runtime.durable.replica.ReplicatedObject;
-import dev.reknit.runtime.store.ReplicatedStore;
+import dev.reknit.runtime.durable.context.KeyConstructors;
+import dev.reknit.runtime.durable.lifecycle.Activation;
+import dev.reknit.runtime.durable.lifecycle.CachedObject;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.ObjectHome;
+import dev.reknit.runtime.durable.outbox.OutboxFields;
+import dev.reknit.runtime.durable.outbox.OutboxSweep;
+import dev.reknit.runtime.journal.JournalOwner;
 import java.lang.reflect.Constructor;
 import java.util.Map;
 import java.util.Objects;
@@ -19,7 +23,9 @@ public final class KeyedObjects {
     private final Durables durables;
     private final DurableClass type;
     private final ObjectCache cache;
-    private final @Nullable ReplicatedStore replicated;
+    /** Whether other processes can remove an object while it is cached here. */
+    private final boolean replicated;
+
     private final Class<?> keyType;
     private final @Nullable Constructor<?> constructor;
 
@@ -30,7 +36,7 @@ public final class KeyedObjects {
     private final AtomicReference<@Nullable OutboxSweep> sweep = new AtomicReference<>();
     private volatile @Nullable Function<Object, ?> registered;
 
-    KeyedObjects(Durables durables, DurableClass type, ObjectCache cache, @Nullable ReplicatedStore replicated) {
+    KeyedObjects(Durables durables, DurableClass type, ObjectCache cache, boolean replicated) {
         Class<?> declared = DurableClass.keyType(type.type());
         if (declared == null) {
             throw new IllegalArgumentException(
@@ -41,7 +47,7 @@ public final class KeyedObjects {
         this.cache = cache;
         this.replicated = replicated;
         this.keyType = declared;
-        this.constructor = References.constructor(type.type());
+        this.constructor = KeyConstructors.of(type.type());
     }
 
     /** Sets the factory for callers that pass none. */
@@ -56,17 +62,17 @@ public final class KeyedObjects {
 
     /** Returns the object with a key; null if there is none, unless it {@code creates} one. */
     public @Nullable Object get(Object key, @Nullable Function<Object, ?> factory, boolean creates) {
-        if (replicated != null && !creates) { // Another member may have removed a cached object.
-            return durables.exists(type, identity(key)) ? get(key, factory, true) : null;
+        if (replicated && !creates) { // Another member may have removed a cached object.
+            return durables.home(type).exists(type, identity(key)) ? get(key, factory, true) : null;
         }
         while (true) {
             ObjectCache.Entry entry = cached.get(key);
-            if (entry != null && !entry.isClosed()) {
+            if (entry != null && !entry.cached().isClosed()) {
                 cache.touch(entry);
-                if (replicated != null && factory != null) {
-                    Objects.requireNonNull(ReplicatedObject.of(entry.object())).obtainedByKey(key, factory);
+                if (factory != null) {
+                    entry.cached().requested(key, factory);
                 }
-                return entry.object();
+                return entry.cached().object();
             }
             if (entry != null) {
                 cache.remove(entry);
@@ -101,7 +107,7 @@ public final class KeyedObjects {
         try {
             if (key instanceof String
                     || (keyType != String.class && (key instanceof Number || key instanceof Character))) {
-                return References.value(keyType, key.toString());
+                return KeyConstructors.parse(keyType, key.toString());
             }
         } catch (IllegalArgumentException | IndexOutOfBoundsException unparsable) {
             // Rejected below.
@@ -128,48 +134,39 @@ public final class KeyedObjects {
             @Nullable Function<Object, ?> factory,
             boolean creates) {
         deliverPassive(factory);
-        DurableObject alive = reacquired(identity);
-        if (alive == null && !creates && !durables.exists(type, identity)) {
+        ObjectHome home = durables.home(type);
+        Object object = home.reusable(identity, activation.replacesProvisional());
+        if (object == null
+                && !creates
+                && durables.find(type.store(), identity) == null
+                && !home.exists(type, identity)) {
             return null;
-        }
-        Object object = alive == null
-                        || (alive.state() == ObjectState.CLOSED
-                                && !alive.origin().comesBack())
-                        || (alive.origin().isProvisional() && activation.replacesProvisional())
-                ? null
-                : alive.front();
-        ReplicatedObject replica = replicated == null ? null : ReplicatedInstances.find(replicated, identity);
-        if (replica != null && !(replica.isProvisional() && activation.replacesProvisional())) {
-            object = replica.self();
         }
         if (object == null) {
             object = activation.run(() -> factory != null ? factory.apply(key) : construct(typed(key)));
         }
-        adopt(object, identity, key, factory);
-        cache.add(new ObjectCache.Entry(cached, key, object));
+        CachedObject adopted =
+                home.adopt(object, identity, key, factory != null ? factory : any -> construct(typed(any)));
+        if (adopted == null) {
+            throw new IllegalStateException(identity + " was requested, but the factory or constructor returned "
+                    + Objects.toString(JournalOwner.of(object), "an object that is not durable")
+                    + ". Construct that class, and assign the key to its @Key field unchanged");
+        }
+        cache.add(new ObjectCache.Entry(cached, key, adopted));
         return object;
-    }
-
-    /** Returns the live object, after fetching it from another process. That shows whether it was removed there. */
-    private @Nullable DurableObject reacquired(Identity identity) {
-        DurableObject alive = durables.find(type.store(), identity);
-        Handover handover = alive == null ? null : alive.origin().handover();
-        return handover == null
-                ? alive
-                : Handover.whileHere(handover.self(), () -> durables.find(type.store(), identity));
     }
 
     /** Starts delivering the outbox messages of passive objects, as soon as it is known how to construct them. */
     private void deliverPassive(@Nullable Function<Object, ?> factory) {
-        if (replicated != null
-                || type.outboxes().isEmpty()
+        if (replicated
+                || OutboxFields.of(type).isEmpty()
                 || sweep.get() != null
                 || (factory == null && constructor == null)) {
             return;
         }
-        SharedObjects shared = durables.shared(type);
+
         OutboxSweep own = new OutboxSweep(
-                shared != null ? shared : new PassiveOutboxes(durables.ownStore(type)),
+                durables.home(type),
                 durables.environment(),
                 type,
                 key -> get(typed(key), registered != null ? null : factory, false));
@@ -185,33 +182,6 @@ public final class KeyedObjects {
         }
     }
 
-    private void adopt(Object object, Identity identity, Object key, @Nullable Function<Object, ?> factory) {
-        ReplicatedObject replica = ReplicatedObject.of(object);
-        if (replica != null && replica.member().equals(SharedObjects.member(identity))) {
-            replica.obtainedByKey(key, factory != null ? factory : any -> construct(typed(any)));
-            return;
-        }
-        DurableObject durable = DurableObject.of(object);
-        if (durable == null || !durable.identity().equals(identity)) {
-            throw new IllegalStateException(identity + " was requested, but the factory or constructor returned "
-                    + (durable == null ? Objects.toString(replica, "an object that is not durable") : durable)
-                    + ". Construct that class, and assign the key to its @Key field unchanged");
-        }
-        durable.origin().obtainedByKey();
-        try {
-            if (durable.state() == ObjectState.WAITING) {
-                durable.recover(Objects.requireNonNull(durable.object())); // Or waits for the thread that does.
-            }
-        } finally {
-            if (durable.state() == ObjectState.FAILED) {
-                durable.store().claims().leave(durable);
-            }
-        }
-        if (durable.state() == ObjectState.FAILED) {
-            throw new StateRecoveryException(identity + " cannot be used: " + durable.ending(), null);
-        }
-    }
-
     /** Constructs an object with the registered factory, or else with the constructor that takes the key. */
     Object construct(Object key) {
         Function<Object, ?> factory = registered;
@@ -219,7 +189,7 @@ public final class KeyedObjects {
             return factory.apply(key);
         }
         if (constructor == null) {
-            throw new IllegalArgumentException(type.type().getName() + " " + References.WHY
+            throw new IllegalArgumentException(type.type().getName() + " " + KeyConstructors.MISSING
                     + ". Pass a factory, or set one with Checkpoints.register");
         }
         try {

@@ -1,9 +1,12 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.outbox;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectState;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.ObjectHome;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLockedException;
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Loads the passive objects of one class that have outbox messages, such as those of a process that has crashed.
  * Loading starts their delivery; a failed load is retried after a pause. Its rounds follow each other.
  */
-final class OutboxSweep {
+public final class OutboxSweep {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long PAGE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int PAGE = 64;
@@ -29,12 +32,12 @@ final class OutboxSweep {
     /** Bounds the heap while a receiver is down, since an object with messages stays in memory. */
     private static final int MAX_DELIVERING = 1_000;
 
-    private final Source source;
+    private final ObjectHome home;
     private final Environment environment;
     private final Set<Class<?>> reported = new HashSet<>();
     private final DurableClass type;
     private final Function<String, @Nullable Object> load;
-    private final List<DurableObject> delivering = new ArrayList<>();
+    private final List<ObjectContext> delivering = new ArrayList<>();
     private @Nullable String after;
 
     /** The keys that failed to load in this pass, up to a page. */
@@ -48,28 +51,15 @@ final class OutboxSweep {
 
     private volatile boolean stopped;
 
-    /** The store that is searched. */
-    interface Source {
-        /** Returns the first keys after one whose objects may have messages. */
-        List<String> undelivered(DurableClass type, @Nullable String after, int limit);
-
-        /** Returns whether other processes may leave more messages, so that the search has to be repeated. */
-        boolean hasOtherWriters();
-    }
-
-    OutboxSweep(Source source, Environment environment, DurableClass type, Function<String, @Nullable Object> load) {
-        this.source = source;
+    public OutboxSweep(
+            ObjectHome home, Environment environment, DurableClass type, Function<String, @Nullable Object> load) {
+        this.home = home;
         this.environment = environment;
         this.type = type;
         this.load = load;
     }
 
-    static boolean hasMessages(DurableClass type, Object object) {
-        return type.outboxes().keySet().stream()
-                .anyMatch(each -> type.outbox(object, each).size() > 0);
-    }
-
-    void start() {
+    public void start() {
         schedule(0);
     }
 
@@ -79,7 +69,7 @@ final class OutboxSweep {
         }
     }
 
-    synchronized void stop() {
+    public synchronized void stop() {
         stopped = true;
         if (timer != null) {
             timer.cancel();
@@ -92,8 +82,8 @@ final class OutboxSweep {
         try (Environment.Binding here = environment.bind()) {
             delivering.removeIf(this::isDone);
             if (delivering.size() < MAX_DELIVERING) {
-                boolean hasOtherWriters = source.hasOtherWriters();
-                List<String> keys = retries.isEmpty() ? source.undelivered(type, after, PAGE) : retries;
+                boolean hasOtherWriters = home.hasOtherWriters();
+                List<String> keys = retries.isEmpty() ? home.undelivered(type, after, PAGE) : retries;
                 keys.forEach(this::load);
                 more = keys.size() == PAGE;
                 after = more ? keys.get(PAGE - 1) : null;
@@ -114,9 +104,11 @@ final class OutboxSweep {
         }
     }
 
-    private boolean isDone(DurableObject durable) {
+    private boolean isDone(ObjectContext durable) {
         Object object = durable.object();
-        return object == null || durable.state() == ObjectState.CLOSED || !hasMessages(type, object);
+        return object == null
+                || durable.state() == ObjectState.CLOSED
+                || !OutboxFields.of(type).hasMessages(object);
     }
 
     /** Synchronized, so that no load follows {@link #stop}, which would open the store again. */
@@ -124,14 +116,14 @@ final class OutboxSweep {
         try {
             Object object = stopped ? null : load.apply(key);
             if (object != null) {
-                delivering.add(Objects.requireNonNull(DurableObject.of(object)));
+                delivering.add(Objects.requireNonNull(DurableObject.of(object)).context());
             }
         } catch (StoreLockedException takenMeanwhile) {
             retryLater(key); // Unless its holder delivers the messages.
         } catch (RuntimeException failure) {
             retryLater(key);
             if (reported.add(failure.getClass())) {
-                environment.publish(StoreCode.OUTBOX_NOT_LOADED.at(source, new Identity(type.name(), key), failure));
+                environment.publish(StoreCode.OUTBOX_NOT_LOADED.at(home, new Identity(type.name(), key), failure));
             }
         }
     }

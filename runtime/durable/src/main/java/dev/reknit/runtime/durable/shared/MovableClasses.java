@@ -1,4 +1,4 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.shared;
 
 import dev.reknit.Ephemeral;
 import dev.reknit.Key;

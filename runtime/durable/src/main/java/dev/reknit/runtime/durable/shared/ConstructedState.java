@@ -1,8 +1,9 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.shared;
 
 import dev.reknit.Ephemeral;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateImage;
 import java.lang.reflect.Field;

@@ -1,13 +1,10 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.registry;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
-import dev.reknit.runtime.durable.checkpoint.LogCheckpoint;
-import dev.reknit.runtime.durable.context.ObjectState;
-import dev.reknit.runtime.durable.replica.ReplicatedObject;
+import dev.reknit.runtime.durable.lifecycle.CachedObject;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreSettings;
 import java.lang.ref.Reference;
@@ -37,26 +34,17 @@ final class ObjectCache {
     static final class Entry {
         private final Map<Object, Entry> map;
         private final Object key;
-        private final Object object;
-        private final @Nullable DurableObject durable;
-        private final @Nullable ReplicatedObject replica;
+        private final CachedObject cached;
         private volatile int weight;
 
-        Entry(Map<Object, Entry> map, Object key, Object object) {
+        Entry(Map<Object, Entry> map, Object key, CachedObject cached) {
             this.map = map;
             this.key = key;
-            this.object = object;
-            this.durable = DurableObject.of(object);
-            this.replica = ReplicatedObject.of(object);
+            this.cached = cached;
         }
 
-        Object object() {
-            return object;
-        }
-
-        /** Returns whether the object was released or removed, or its store was closed. */
-        boolean isClosed() {
-            return replica != null ? replica.isClosed() : durable != null && durable.state() == ObjectState.CLOSED;
+        CachedObject cached() {
+            return cached;
         }
     }
 
@@ -96,9 +84,7 @@ final class ObjectCache {
     }
 
     private int weigh(Entry entry) {
-        long encoded = entry.replica != null
-                ? entry.replica.stateBytes()
-                : entry.durable == null ? 0 : entry.durable.unsaved().volume().stateBytes();
+        long encoded = entry.cached.stateBytes();
         return (int) Math.min(maxWeight, OBJECT_BYTES + HEAP_PER_ENCODED_BYTE * encoded);
     }
 
@@ -107,11 +93,7 @@ final class ObjectCache {
             return;
         }
         entry.map.remove(entry.key, entry);
-        DurableObject durable = entry.durable;
-        // Compares the state for the last time, and saves what only the object has.
-        if (durable != null && durable.saves() && !LogCheckpoint.tryNow(durable)) {
-            var unused = durable.request(CheckpointReason.RELEASED, false);
-        }
+        entry.cached.evicted();
         Reference.reachabilityFence(entry);
     }
 

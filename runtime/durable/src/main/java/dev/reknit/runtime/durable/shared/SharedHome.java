@@ -1,15 +1,27 @@
-package dev.reknit.runtime.durable.lifecycle;
+package dev.reknit.runtime.durable.shared;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.MovableObject;
+import dev.reknit.runtime.durable.context.ObjectExtension;
+import dev.reknit.runtime.durable.context.SerialExecutor;
 import dev.reknit.runtime.durable.context.StoreContext;
+import dev.reknit.runtime.durable.lifecycle.Activation;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.lifecycle.NewObject;
+import dev.reknit.runtime.durable.lifecycle.ObjectAssembly;
+import dev.reknit.runtime.durable.lifecycle.OtherStores;
+import dev.reknit.runtime.durable.lifecycle.StoreHome;
+import dev.reknit.runtime.durable.monitor.StoreBean;
+import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.metrics.StoreMeters;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.SharedStore;
-import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.SharedStore.Ownership;
 import dev.reknit.runtime.store.SharedStore.Request;
 import dev.reknit.runtime.store.Store;
@@ -22,6 +34,7 @@ import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
@@ -34,18 +47,19 @@ import org.jspecify.annotations.Nullable;
  * The objects that this process has of one shared store. Each has a {@link DurableStore} of its own, from its acquisition
  * until it is released, handed over or collected. They share threads, meters and one view. Thread-safe.
  */
-public final class SharedObjects implements Viewed, OutboxSweep.Source {
+public final class SharedHome extends StoreHome implements Viewed {
     private static final int THREADS = 16;
     private static final Cleaner COLLECTED = Cleaner.create(task -> IoThread.create("reknit-shared-objects", task));
 
-    static final Executor CHECKPOINTS = IoThread.pool("reknit-checkpoints", THREADS);
+    private static final Executor CHECKPOINTS = IoThread.pool("reknit-checkpoints", THREADS);
 
     /** Handovers wait for checkpoints, and must not queue behind the releases after a garbage collection. */
     static final Executor HANDOVERS = IoThread.pool("reknit-handovers", THREADS);
 
     private static final Executor RELEASES = IoThread.pool("reknit-releases", THREADS / 2);
 
-    private final Durables durables;
+    private final OtherStores others;
+    private final ObjectAssembly assembly;
     private final String name;
     private final SharedStore store;
     private final Environment environment;
@@ -82,12 +96,14 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
             Object self = reference == null ? null : reference.get();
             return reference != null
                     && store.index().units().inDoubt().isEmpty()
-                    && (self == null || !OutboxSweep.hasMessages(type, self));
+                    && (self == null || !OutboxFields.of(type).hasMessages(self));
         }
     }
 
-    SharedObjects(Durables durables, String name, SharedStore store, Environment environment) {
-        this.durables = durables;
+    public SharedHome(
+            String name, SharedStore store, Environment environment, OtherStores others, ObjectAssembly assembly) {
+        this.others = others;
+        this.assembly = assembly;
         this.name = name;
         this.store = store;
         this.environment = environment;
@@ -98,12 +114,49 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
                 () -> Math.min(1, sum(each -> each.getOutage() != null ? 1 : 0)),
                 held::size,
                 () -> sum(StoreBean::getUnsaved)));
-        environment.states().replaceNamed(name, SharedObjects.class, this);
-        environment.shown(SharedObjects.class);
+        environment.states().replaceNamed(name, SharedHome.class, this);
+        environment.shown(SharedHome.class);
     }
 
-    public static Member member(Identity identity) {
-        return new Member(identity.name(), identity.key());
+    @Override
+    public @Nullable Identity admit(NewObject object) {
+        Identity identity = object.identity();
+        boolean isMovable = object.replicas() == null && Activation.isMovable(identity);
+        DurableStore own = enter(object.type(), identity, isMovable);
+        try {
+            return own.admit(assemble(object, own), object, durable -> {
+                Identity other = admits(durable) ? own.claims().claim(durable) : identity;
+                if (other == null) {
+                    constructed(durable, object.self(), isMovable);
+                }
+                return other;
+            });
+        } finally {
+            leave(own, identity);
+        }
+    }
+
+    DurableObject assemble(NewObject object, DurableStore own) {
+        DurableObject durable = assembly.assemble(object, own);
+        durable.context().extend(new ObjectExtension() {
+            @Override
+            public void recovered(boolean foundAny) {
+                SharedHome.this.recovered(durable);
+            }
+        });
+        return durable;
+    }
+
+    /** Fetches a movable object from another process first. That shows whether it was removed there. */
+    @Override
+    public @Nullable Object reusable(Identity identity, boolean replacesProvisional) {
+        DurableObject alive = find(identity);
+        return alive != null && alive.lock().residence() instanceof Handover handover
+                ? MovableObject.whileHere(
+                                handover.self(),
+                                () -> Optional.ofNullable(super.reusable(identity, replacesProvisional)))
+                        .orElse(null)
+                : super.reusable(identity, replacesProvisional);
     }
 
     /** Returns an object's store, after acquiring it if necessary. It stays open until {@link #leave}. */
@@ -121,11 +174,12 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
         checkOpen(identity);
         Runnable detector = deadlocks.detector(identity);
         Ownership ownership = store.acquire(
-                member(identity),
-                new Request(type.formerNames(), isMovable, !type.outboxes().isEmpty(), () -> wanted(identity), () -> {
-                    checkOpen(identity);
-                    detector.run();
-                }));
+                identity.member(),
+                new Request(
+                        type.formerNames(), isMovable, !OutboxFields.of(type).isEmpty(), () -> wanted(identity), () -> {
+                            checkOpen(identity);
+                            detector.run();
+                        }));
         String own = name + "/" + identity;
         ClassLoader loader = type.type().getClassLoader();
         Stores stores = Stores.of(environment);
@@ -133,8 +187,10 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
             Store named = isMovable
                     ? stores.addMovable(own, ownership.store())
                     : stores.add(name, own, ownership.store(), loader);
-            Held acquired = new Held(DurableStore.open(own, named, environment, this), ownership, type);
-            acquired.store.units().settle(other -> durables.store(other, loader));
+            CheckpointWriter writer = new CheckpointWriter(new SerialExecutor(CHECKPOINTS));
+            StoreContext context = new StoreContext(own, named, environment, writer, monitoring, true);
+            Held acquired = new Held(DurableStore.openForOneObject(context, others), ownership, type);
+            acquired.store.resolveInDoubt(loader);
             held.put(identity, acquired);
             checkOpen(identity);
             return acquired;
@@ -160,7 +216,7 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
     }
 
     /** Returns whether a new object may claim its identity, which an object keeps while it is away. */
-    boolean admits(DurableObject durable) {
+    private boolean admits(DurableObject durable) {
         Handover other = handover(durable.identity());
         if (other == null || !other.isAway()) {
             return true;
@@ -176,7 +232,7 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
     }
 
     /** Registers a new object that has claimed its identity, before it is recovered. */
-    void constructed(DurableObject durable, Object self, boolean isMovable) {
+    private void constructed(DurableObject durable, Object self, boolean isMovable) {
         Identity identity = durable.identity();
         if (isMovable) {
             movable.put(identity, new Handover(this, durable, self));
@@ -184,9 +240,9 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
         var unused = COLLECTED.register(self, () -> releaseLater(identity));
     }
 
-    void recovered(DurableObject durable) {
+    private void recovered(DurableObject durable) {
         Held known = held.get(durable.identity());
-        if (known != null && durable.replicas() == null) {
+        if (known != null && !durable.context().hasReplicas()) {
             known.recovered = new WeakReference<>(durable.object());
             known.ownership.recovered();
         }
@@ -236,8 +292,26 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
         return known != null;
     }
 
+    /** Lets the next process have the object. */
+    @Override
+    public void released(Identity identity) {
+        releaseIfUnused(identity);
+    }
+
+    @Override
+    public boolean remove(DurableClass type, Identity identity) {
+        boolean existed = exists(type, identity);
+        delete(type.identities(identity.key()));
+        return existed;
+    }
+
+    @Override
+    public void delete(List<Identity> identities) {
+        identities.forEach(this::delete);
+    }
+
     /** Closes the object here, has another holder hand it over, and deletes its rows. */
-    void delete(Identity identity) {
+    private void delete(Identity identity) {
         do {
             Handover handover = handover(identity);
             if (handover != null) {
@@ -256,7 +330,7 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
         if (held.containsKey(identity)) {
             return false; // Another thread is constructing it.
         }
-        store.delete(member(identity));
+        store.delete(identity.member());
         return true;
     }
 
@@ -276,19 +350,21 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
     }
 
     /** Returns the live object with an identity, which may be away; null if there is none. */
-    @Nullable
-    DurableObject find(Identity identity) {
+    @Override
+    public @Nullable DurableObject find(Identity identity) {
         Held known = held.get(identity);
         DurableObject alive = known == null ? null : known.store.claims().alive(identity);
         Handover handover = alive == null ? handover(identity) : null;
         return handover == null ? alive : handover.durable();
     }
 
-    boolean exists(DurableClass type, Identity identity) {
-        return type.identities(identity.key()).stream().anyMatch(each -> store.contains(member(each)));
+    @Override
+    public boolean exists(DurableClass type, Identity identity) {
+        return type.identities(identity.key()).stream().anyMatch(each -> store.contains(each.member()));
     }
 
-    List<String> keys(DurableClass type, @Nullable String after, int limit) {
+    @Override
+    public List<String> keys(DurableClass type, @Nullable String after, int limit) {
         return type.page(after, limit, from -> store.keys(from.name(), after, limit));
     }
 
@@ -329,12 +405,9 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
         return stores().map(StoreBean::new).mapToLong(value).sum();
     }
 
-    Stream<DurableStore> stores() {
+    @Override
+    public Stream<DurableStore> stores() {
         return held.values().stream().map(each -> each.store);
-    }
-
-    StoreContext.Monitoring monitoring() {
-        return monitoring;
     }
 
     HandoverDeadlocks deadlocks() {
@@ -345,18 +418,20 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
         return environment;
     }
 
-    boolean isOf(SharedStore opened) {
+    public boolean isOf(SharedStore opened) {
         return store == opened;
     }
 
-    boolean isClosed() {
+    @Override
+    public boolean isClosed() {
         return closed;
     }
 
     /** Saves and releases all objects, before the store is closed. */
-    void close() {
+    @Override
+    public void close() {
         closed = true;
-        environment.states().removeNamed(name, SharedObjects.class, this);
+        environment.states().removeNamed(name, SharedHome.class, this);
         store.beginClosing();
         held.keySet().forEach(this::release);
     }

@@ -1,0 +1,46 @@
+package dev.reknit.runtime.durable.context;
+
+import dev.reknit.runtime.OpenPackages;
+import java.lang.reflect.Constructor;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the constructor with which the runtime creates a durable object from its key alone. */
+public final class KeyConstructors {
+    /** The clause for messages about a class that has none. */
+    public static final String MISSING = "has no constructor that takes its @Key and nothing else";
+
+    private KeyConstructors() {}
+
+    /** The constructor that takes the key and nothing else; null if there is none that can be called. */
+    public static @Nullable Constructor<?> of(Class<?> type) {
+        Class<?> key = DurableClass.keyType(type);
+        OpenPackages.share(type);
+        try {
+            Constructor<?> constructor = key == null ? type.getDeclaredConstructor() : type.getDeclaredConstructor(key);
+            constructor.setAccessible(true);
+            return constructor;
+        } catch (ReflectiveOperationException | RuntimeException none) {
+            return null;
+        }
+    }
+
+    /** Converts the stored text of a key to the type of the key field. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // It is an enum.
+    public static Object parse(Class<?> type, String key) {
+        if (type.isEnum()) {
+            return Enum.valueOf((Class) type, key);
+        }
+        if (type == UUID.class) {
+            return UUID.fromString(key);
+        }
+        return switch (type.getSimpleName()) {
+            case "long", "Long" -> Long.valueOf(key);
+            case "int", "Integer" -> Integer.valueOf(key);
+            case "short", "Short" -> Short.valueOf(key);
+            case "byte", "Byte" -> Byte.valueOf(key);
+            case "char", "Character" -> key.charAt(0);
+            default -> key;
+        };
+    }
+}

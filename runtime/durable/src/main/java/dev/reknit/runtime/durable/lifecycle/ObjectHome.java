@@ -1,0 +1,58 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.context.DurableClass;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the objects of one configured store live: in this process alone, in one of several processes at a time, or in
+ * all members of a cluster. The registry chooses the home, and knows no other difference between them. Thread-safe.
+ */
+public interface ObjectHome {
+    /**
+     * Gives a new object its identity and its stored state.
+     *
+     * @return the identity of a live object that prevents this; otherwise null
+     */
+    @Nullable
+    Identity admit(NewObject object);
+
+    /** Returns the live object that a request by key can return; null if one has to be constructed. */
+    @Nullable
+    Object reusable(Identity identity, boolean replacesProvisional);
+
+    /**
+     * Hands the lifetime of an object over to the cache, and completes its recovery.
+     *
+     * @param factory constructs the object again
+     * @return null if the object does not have the identity
+     */
+    @Nullable
+    CachedObject adopt(Object object, Identity identity, Object key, Function<Object, ?> factory);
+
+    /** Returns whether the store has a state of an object, also under a former name. */
+    boolean exists(DurableClass type, Identity identity);
+
+    /** Returns the first keys after one, or from the beginning for null. */
+    List<String> keys(DurableClass type, @Nullable String after, int limit);
+
+    default SortedSet<String> keys(DurableClass type) {
+        return new TreeSet<>(keys(type, null, Integer.MAX_VALUE));
+    }
+
+    /** As {@link #keys(DurableClass, String, int)}, for the objects that may have undelivered messages. */
+    List<String> undelivered(DurableClass type, @Nullable String after, int limit);
+
+    /** Returns whether other processes change the store too. */
+    boolean hasOtherWriters();
+
+    /** Removes an object durably; returns whether there was one. */
+    boolean remove(DurableClass type, Identity identity);
+
+    /** Erases every trace of some objects. */
+    void delete(List<Identity> identities);
+}

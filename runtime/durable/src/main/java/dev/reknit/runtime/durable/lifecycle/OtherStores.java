@@ -1,0 +1,25 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import org.jspecify.annotations.Nullable;
+
+/** The stores that a store may have shared a two-phase commit with. */
+public interface OtherStores {
+    /** For a store that is only read or erased, and resolves no transaction. */
+    OtherStores NONE = new OtherStores() {
+        @Override
+        public DurableStore open(String name, @Nullable ClassLoader loader) {
+            throw new IllegalStateException("Store " + name + " cannot be opened from here");
+        }
+
+        @Override
+        public @Nullable DurableStore ifOpen(String name) {
+            return null;
+        }
+    };
+
+    /** Returns a local store, and opens it if necessary. */
+    DurableStore open(String name, @Nullable ClassLoader loader);
+
+    @Nullable
+    DurableStore ifOpen(String name);
+}

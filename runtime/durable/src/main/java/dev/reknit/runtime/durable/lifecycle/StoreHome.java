@@ -1,0 +1,83 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.StateRecoveryException;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.checkpoint.LogCheckpoint;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.ObjectState;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A home whose live objects are {@link DurableObject}s, which write to a {@link DurableStore}. */
+public abstract class StoreHome implements ObjectHome {
+    /** Returns the live object with an identity, or null. */
+    public abstract @Nullable DurableObject find(Identity identity);
+
+    /** Returns the stores that are open. */
+    public abstract Stream<DurableStore> stores();
+
+    /** The application has released an object. */
+    public void released(Identity identity) {}
+
+    /** Saves and closes all objects, before the underlying store is closed. */
+    public abstract void close();
+
+    public abstract boolean isClosed();
+
+    @Override
+    public @Nullable Object reusable(Identity identity, boolean replacesProvisional) {
+        DurableObject alive = find(identity);
+        if (alive == null) {
+            return null;
+        }
+        ObjectContext context = alive.context();
+        boolean hasEnded = context.state() == ObjectState.CLOSED && !context.reloads();
+        return hasEnded || (context.isProvisional() && replacesProvisional) ? null : context.front();
+    }
+
+    @Override
+    public @Nullable CachedObject adopt(Object object, Identity identity, Object key, Function<Object, ?> factory) {
+        DurableObject durable = DurableObject.of(object);
+        if (durable == null || !durable.context().identity().equals(identity)) {
+            return null;
+        }
+        ObjectContext context = durable.context();
+        durable.origin().obtainedByKey();
+        try {
+            if (context.state() == ObjectState.WAITING) {
+                durable.recover(Objects.requireNonNull(context.object())); // Or waits for the thread that does.
+            }
+        } finally {
+            if (context.state() == ObjectState.FAILED) {
+                durable.store().claims().leave(durable);
+            }
+        }
+        if (context.state() == ObjectState.FAILED) {
+            throw new StateRecoveryException(identity + " cannot be used: " + context.ending(), null);
+        }
+        return new Cached(object, durable);
+    }
+
+    private record Cached(Object object, DurableObject durable) implements CachedObject {
+        @Override
+        public boolean isClosed() {
+            return durable.context().state() == ObjectState.CLOSED;
+        }
+
+        @Override
+        public long stateBytes() {
+            return durable.unsaved().volume().stateBytes();
+        }
+
+        /** Compares the state for the last time, and saves the changes that only the object has. */
+        @Override
+        public void evicted() {
+            if (durable.saves() && !LogCheckpoint.tryNow(durable)) {
+                var unused = durable.request(CheckpointReason.RELEASED, false);
+            }
+        }
+    }
+}

@@ -1,0 +1,213 @@
+package dev.reknit.runtime.durable.registry;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.commands.CommandJournal;
+import dev.reknit.runtime.durable.commands.ReplayHazards;
+import dev.reknit.runtime.durable.commit.RedoJournal;
+import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.lifecycle.NewObject;
+import dev.reknit.runtime.durable.lifecycle.NotDurableClasses;
+import dev.reknit.runtime.durable.lifecycle.ObjectHome;
+import dev.reknit.runtime.durable.lifecycle.StoreHome;
+import dev.reknit.runtime.durable.outbox.OutboxExtension;
+import dev.reknit.runtime.durable.replica.DurableTransfer;
+import dev.reknit.runtime.durable.replica.ReplicaSet;
+import dev.reknit.runtime.durable.replica.StandIn;
+import dev.reknit.runtime.redundancy.StateTransfer;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.store.StoreSettings;
+import dev.reknit.runtime.store.Stores;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The durable objects of an environment. Assembles each new object, and passes it to its home. Thread-safe. */
+public final class Durables {
+    private final Environment environment;
+    private final ReplayHazards hazards;
+    private final Homes homes;
+    private final Map<Class<?>, KeyedObjects> keyed = new ConcurrentHashMap<>();
+    private final Map<String, ObjectCache> caches = new ConcurrentHashMap<>();
+    private boolean closesWithStores;
+
+    private Durables(Environment environment) {
+        this.environment = environment;
+        this.hazards = new ReplayHazards(environment);
+        this.homes = new Homes(environment, this::stores, this::assemble);
+    }
+
+    public static Durables of(Environment environment) {
+        return environment.part(Durables.class, Durables::new);
+    }
+
+    /**
+     * Gives an object that was just constructed its stored state, and saves its changes from now on.
+     *
+     * @throws IllegalStateException if another object has its identity
+     */
+    public void constructed(Object self, DurableClass type) {
+        if (!StandIn.takes(self, type)) {
+            hazards.check(type.type(), homes.isReplicated(type));
+            admit(new NewObject(self, type, type.identityOf(self)));
+        }
+    }
+
+    /** As {@link #constructed(Object, DurableClass)}, for an object with replicas in this process. */
+    public void constructed(ReplicaSet replicas, DurableClass type) {
+        if (homes.isReplicated(type)) {
+            throw new IllegalStateException(type.type().getName() + " is @Redundant, and its store " + type.store()
+                    + " keeps a replica on each machine already; remove @Redundant from the class");
+        }
+        hazards.check(type.type(), false);
+        Object primary = replicas.primary().self();
+        admit(new NewObject(primary, type, type.identityOf(primary), false, replicas::begin));
+    }
+
+    private void admit(NewObject object) {
+        Identity other = homes.of(object.type()).admit(object);
+        if (other != null) {
+            throw new IllegalStateException(
+                    "There is an object " + other + " in store " + object.type().store()
+                            + " already. Only one may be alive: reuse it, or give the new one another @Key. If it is no"
+                            + " longer used, it has not been garbage collected yet; call Checkpoints.release with an"
+                            + " object when you are done with it");
+        }
+        DurableObject durable = DurableObject.of(object.self());
+        if (durable != null) {
+            durable.origin().constructedByApplication(object.self());
+        }
+    }
+
+    /**
+     * As {@link #constructed(Object, DurableClass)}, for an object of a subclass that a container generated. It may be
+     * the bean itself or a proxy of it. So a conflict is only reported, and the object gives up its identity to another
+     * one for as long as it is unused.
+     */
+    public void constructedByContainer(Object self, DurableClass type) {
+        if (StandIn.takes(self, type)) {
+            return;
+        }
+        Identity identity = type.identityIfAny(self);
+        boolean replicated = homes.isReplicated(type);
+        if (replicated) {
+            hazards.check(type.type(), true);
+        }
+        if (identity != null && homes.of(type).admit(new NewObject(self, type, identity, true, null)) == null) {
+            return;
+        }
+        String why = replicated ? whyNotReplicated(identity) : whyNotDurable(identity);
+        NotDurableClasses.report(environment, self.getClass(), why);
+        if (replicated) {
+            InstanceLock.of(self).refuse(self.getClass().getName() + " " + why);
+        }
+    }
+
+    private static String whyNotReplicated(@Nullable Identity identity) {
+        return "was created by a container, and is not replicated because "
+                + (identity == null
+                        ? "its @Key is null; pass the key to its constructor"
+                        : identity + " has another instance; make it a singleton, or give each its own @Key");
+    }
+
+    private static String whyNotDurable(@Nullable Identity identity) {
+        return identity == null
+                ? "is generated by a container, and its @Key is null; pass the key to its constructor"
+                : "is generated by a container, and there is another object " + identity
+                        + " already. If this one should be durable, and is not a proxy of the other, give it"
+                        + " another @Key";
+    }
+
+    /** Chooses the journal mode and the extensions of an object. Replicas can only repeat commands. */
+    private DurableObject assemble(NewObject object, DurableStore store) {
+        DurableClass type = object.type();
+        boolean logsEffects = type.logsEffects() && object.replicas() == null;
+        DurableObject durable = new DurableObject(
+                object,
+                store,
+                from -> type.types().with(new References(this, from)),
+                logsEffects ? RedoJournal::new : CommandJournal::new);
+        OutboxExtension.install(durable);
+        return durable;
+    }
+
+    /** Returns the home of a class's objects, and opens it if necessary. */
+    public ObjectHome home(DurableClass type) {
+        return homes.of(type);
+    }
+
+    /** Notifies the home of an object that the application has released. */
+    public void released(ObjectContext object) {
+        StoreHome home = homes.opened(object.type().store());
+        if (home != null) {
+            home.released(object.identity());
+        }
+    }
+
+    /** Returns null unless objects of a class were requested by key. */
+    public @Nullable KeyedObjects keyedIfUsed(Class<?> type) {
+        return keyed.get(type);
+    }
+
+    public KeyedObjects keyed(DurableClass type) {
+        StoreSettings settings = stores().settings(type.store(), type.type().getClassLoader());
+        ObjectCache cache = caches.computeIfAbsent(type.store(), any -> new ObjectCache(settings, environment));
+        boolean replicated = homes.isReplicated(type);
+        return keyed.computeIfAbsent(type.type(), any -> new KeyedObjects(this, type, cache, replicated));
+    }
+
+    /** Returns the live object with an identity, or null. Opens no store. */
+    @Nullable
+    DurableObject find(String store, Identity identity) {
+        StoreHome home = homes.opened(store);
+        return home == null ? null : home.find(identity);
+    }
+
+    /** Returns a local store; null if it is not open. */
+    public @Nullable DurableStore known(String name) {
+        return homes.ifOpen(name);
+    }
+
+    /** Returns the live objects of a store; null if it is not open. */
+    public @Nullable List<DurableObject> aliveIn(String name) {
+        StoreHome home = homes.opened(name);
+        return home == null ? null : aliveIn(home.stores());
+    }
+
+    /** Returns the live objects of all stores. */
+    public List<DurableObject> all() {
+        return aliveIn(homes.openStores().stream());
+    }
+
+    private static List<DurableObject> aliveIn(Stream<DurableStore> stores) {
+        return stores.flatMap(each -> each.durables().stream()).toList();
+    }
+
+    Environment environment() {
+        return environment;
+    }
+
+    /** Returns the environment's stores, and on first use registers for their end. */
+    private synchronized Stores stores() {
+        Stores all = Stores.of(environment);
+        if (!closesWithStores) {
+            closesWithStores = true;
+            StateTransfer unused = environment.part(StateTransfer.class, any -> new DurableTransfer());
+            all.beforeClosing(this::close);
+            all.atEnd(() -> homes.openStores().forEach(DurableStore::end));
+        }
+        return all;
+    }
+
+    private void close() {
+        keyed.values().forEach(KeyedObjects::close);
+        homes.close();
+        keyed.clear();
+        caches.clear();
+    }
+}

@@ -1,0 +1,131 @@
+package dev.reknit.runtime.durable.registry;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.backup.BackupExtension;
+import dev.reknit.runtime.durable.compaction.Compactor;
+import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.lifecycle.LocalHome;
+import dev.reknit.runtime.durable.lifecycle.ObjectAssembly;
+import dev.reknit.runtime.durable.lifecycle.ObjectHome;
+import dev.reknit.runtime.durable.lifecycle.OtherStores;
+import dev.reknit.runtime.durable.lifecycle.StoreHome;
+import dev.reknit.runtime.durable.monitor.StoreMonitor;
+import dev.reknit.runtime.durable.replica.ReplicatedHome;
+import dev.reknit.runtime.durable.shared.SharedHome;
+import dev.reknit.runtime.store.ReplicatedStore;
+import dev.reknit.runtime.store.SharedStore;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.Stores;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the {@link ObjectHome} of each configured store, and installs the store's extensions. A new kind of home or a
+ * new {@link StoreExtension} plugs in here. Thread-safe.
+ */
+final class Homes implements OtherStores {
+    private final Environment environment;
+    private final Supplier<Stores> stores;
+    private final ObjectAssembly assembly;
+    /** Guarded by this, so that other threads see a store only once its transactions in doubt are resolved. */
+    private final Map<String, LocalHome> local = new HashMap<>();
+
+    private final Map<String, SharedHome> shared = new ConcurrentHashMap<>();
+
+    Homes(Environment environment, Supplier<Stores> stores, ObjectAssembly assembly) {
+        this.environment = environment;
+        this.stores = stores;
+        this.assembly = assembly;
+    }
+
+    /** Returns the home of a class's objects, and opens it if necessary. */
+    ObjectHome of(DurableClass type) {
+        String name = type.store();
+        ClassLoader loader = type.type().getClassLoader();
+        ReplicatedStore replicated = stores.get().replicated(name, loader);
+        if (replicated != null) {
+            return new ReplicatedHome(replicated, environment, assembly);
+        }
+        SharedStore store = stores.get().shared(name, loader);
+        if (store == null) {
+            return local(name, loader);
+        }
+        return shared.compute(
+                name,
+                (same, known) -> known != null && known.isOf(store)
+                        ? known
+                        : new SharedHome(name, store, environment, this, assembly));
+    }
+
+    boolean isReplicated(DurableClass type) {
+        return stores.get().replicated(type.store(), type.type().getClassLoader()) != null;
+    }
+
+    private synchronized LocalHome local(String name, @Nullable ClassLoader loader) {
+        Store store = stores.get().named(name, loader);
+        LocalHome known = local.get(name);
+        if (known == null || known.store().context().store() != store) {
+            DurableStore opened = DurableStore.open(name, store, environment, this, Compactor::new);
+            StoreMonitor.install(opened);
+            opened.announce(loader);
+            known = new LocalHome(opened, assembly);
+            local.put(name, known); // First: a store that this one asks for an outcome may have to ask this one.
+            if (!store.isStandby()) { // Asking for an outcome decides it, which is up to the primary site.
+                start(opened, loader);
+            }
+        }
+        return known;
+    }
+
+    private void start(DurableStore opened, @Nullable ClassLoader loader) {
+        String name = opened.toString();
+        try {
+            opened.resolveInDoubt(loader);
+            BackupExtension.install(opened, loader);
+            Compactor.of(opened).start(stores.get().settings(name, loader));
+        } catch (Throwable failure) {
+            local.remove(name);
+            throw failure;
+        }
+    }
+
+    @Override
+    public DurableStore open(String name, @Nullable ClassLoader loader) {
+        return local(name, loader).store();
+    }
+
+    @Override
+    public synchronized @Nullable DurableStore ifOpen(String name) {
+        LocalHome home = local.get(name);
+        return home == null ? null : home.store();
+    }
+
+    /** Returns the local or shared home with a name; null if it is not open. */
+    synchronized @Nullable StoreHome opened(String name) {
+        StoreHome home = local.containsKey(name) ? local.get(name) : shared.get(name);
+        return home == null || home.isClosed() ? null : home;
+    }
+
+    synchronized List<DurableStore> openStores() {
+        return Stream.<StoreHome>concat(local.values().stream(), shared.values().stream())
+                .flatMap(StoreHome::stores)
+                .toList();
+    }
+
+    void close() {
+        shared.values().forEach(SharedHome::close);
+        List<LocalHome> closing;
+        synchronized (this) {
+            closing = new ArrayList<>(local.values());
+            local.clear();
+        }
+        closing.forEach(LocalHome::close);
+    }
+}

@@ -1,0 +1,101 @@
+package dev.reknit.runtime.durable.registry;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.context.KeyConstructors;
+import dev.reknit.runtime.durable.lifecycle.Activation;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.NestedRecoveries;
+import dev.reknit.runtime.encoding.StateOwners;
+import dev.reknit.runtime.encoding.StateReadException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The durable objects that another one refers to. What is not alive when that is recovered is constructed from its key. If the program constructs the same one
+ * later, as it did when it ran first, that one takes the place of the other everywhere.
+ */
+final class References implements StateOwners {
+    private final Durables durables;
+    private final DurableObject from;
+
+    References(Durables durables, DurableObject from) {
+        this.durables = durables;
+        this.from = from;
+    }
+
+    @Override
+    public Object find(Class<?> type, @Nullable String key) {
+        Checkpointed said = type.getAnnotation(Checkpointed.class);
+        Identity identity = new Identity(said.name().isEmpty() ? type.getName() : said.name(), key);
+
+        DurableObject there = durables.find(said.store(), identity);
+        Object object = there == null ? null : there.front();
+        if (object == null) {
+            object = NestedRecoveries.within(
+                    () -> new Activation(identity, false, from.context().isMovable()).run(() -> make(type, identity)));
+            there = DurableObject.of(object);
+        }
+        if (there == null || !there.identity().equals(identity)) {
+            throw new StateReadException("The saved state refers to " + identity
+                    + ", but for its key the constructor of " + type.getName() + " creates " + there);
+        }
+        there.origin().referredToBy(from);
+        return object;
+    }
+
+    @Override
+    public void referredTo(Object object) {
+        from.referred().add(object);
+    }
+
+    @Override
+    public boolean takesOver(Object object) {
+        DurableObject durable = DurableObject.of(object);
+        if (durable == null
+                || durable.measures().changes() > 0
+                || durable.store().hasAnythingOf(durable)) {
+            return false;
+        }
+        durable.origin().tookOver();
+        return true;
+    }
+
+    private Object make(Class<?> type, Identity identity) {
+        Constructor<?> constructor = KeyConstructors.of(type);
+        if (constructor == null) {
+            throw new StateReadException("The saved state refers to " + identity + ", which is not loaded, and "
+                    + KeyConstructors.MISSING + ". Construct it before " + from);
+        }
+        Environment environment = from.store().environment();
+        Environment.Binding binding = Environment.current() == environment ? null : environment.bind();
+        try {
+            KeyedObjects keyed = durables.keyedIfUsed(type);
+            Object key = identity.key() == null
+                    ? null
+                    : KeyConstructors.parse(constructor.getParameterTypes()[0], identity.key());
+            Object made = key == null
+                    ? constructor.newInstance()
+                    : keyed == null ? constructor.newInstance(key) : keyed.construct(key);
+            DurableObject durable = DurableObject.of(made);
+            if (durable != null) {
+                durable.origin().madeForAnother();
+            }
+            return made;
+        } catch (InvocationTargetException thrown) {
+            throw new StateReadException(
+                    "The saved state refers to " + identity + ", whose constructor throws " + thrown.getCause(),
+                    thrown.getCause());
+        } catch (ReflectiveOperationException closed) {
+            throw new StateReadException(
+                    "The saved state refers to " + identity + ", which is not loaded, and cannot be constructed",
+                    closed);
+        } finally {
+            if (binding != null) {
+                binding.close();
+            }
+        }
+    }
+}
