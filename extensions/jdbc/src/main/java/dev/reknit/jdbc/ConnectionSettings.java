@@ -1,5 +1,10 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.jdbc.connection.Connections;
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.connection.DriverConnector;
+import dev.reknit.jdbc.connection.Drivers;
+import dev.reknit.jdbc.sql.Places;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.store.StoreSettings;

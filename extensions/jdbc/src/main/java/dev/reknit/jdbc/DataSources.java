@@ -1,11 +1,10 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.jdbc.connection.Connections;
 import dev.reknit.runtime.Environment;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 public final class DataSources {
     /** The name that applies if neither {@code url} nor {@code dataSource} is set. */
     public static final String DEFAULT = "default";
-
-    /** The atomic data sources of the environment, the latest first. */
-    final List<AtomicDataSource> atomic = new CopyOnWriteArrayList<>();
 
     private final Map<String, DataSource> registered = new ConcurrentHashMap<>();
     private final IdentityHashMap<DataSource, Connections> reserved = new IdentityHashMap<>();
@@ -59,7 +55,7 @@ public final class DataSources {
      * @hidden Internal; not part of the API.
      */
     public void retire(AtomicDataSource dataSource) {
-        atomic.remove(dataSource);
+        dataSource.source().retire();
     }
 
     @Nullable
@@ -71,7 +67,8 @@ public final class DataSources {
 
     /** Returns the shared connections of a data source, which the caller has to close. */
     synchronized Connections connections(DataSource dataSource) {
-        DataSource pool = dataSource instanceof AtomicDataSource joined ? joined.target() : dataSource;
+        DataSource pool =
+                dataSource instanceof AtomicDataSource joined ? joined.source().target() : dataSource;
         reserved.values().removeIf(Connections::isClosed);
         return reserved.compute(pool, (key, known) -> known == null ? Connections.reserved(pool) : known.retain());
     }

@@ -1,6 +1,11 @@
 package dev.reknit.jdbc;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.transaction.Coordinator;
+import dev.reknit.jdbc.transaction.JoinedConnection;
+import dev.reknit.jdbc.transaction.ManagedTransaction;
+import dev.reknit.jdbc.transaction.TransactionSource;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.lock.Lease;
@@ -43,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JakartaTransactions implements TransactionManager, UserTransaction {
     private final TransactionManager manager;
-    private final AtomicDataSource database;
+    private final TransactionSource database;
 
     /** What each thread has begun or resumed here. The manager knows whether the thread has it still. */
     private final ThreadLocal<@Nullable Begun> latest = new ThreadLocal<>();
@@ -52,7 +57,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
 
     private record Begun(Transaction transaction, ManagedTransaction managed) {}
 
-    private JakartaTransactions(TransactionManager manager, AtomicDataSource database) {
+    private JakartaTransactions(TransactionManager manager, TransactionSource database) {
         this.manager = manager;
         this.database = database;
     }
@@ -64,8 +69,8 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
      * @throws IllegalStateException if the data source has a manager already
      */
     public static JakartaTransactions of(TransactionManager manager, AtomicDataSource database) {
-        JakartaTransactions created = new JakartaTransactions(manager, database);
-        database.coordinatedBy(created.new ForDataSource());
+        JakartaTransactions created = new JakartaTransactions(manager, database.source());
+        database.source().coordinatedBy(created.new ForDataSource());
         return created;
     }
 

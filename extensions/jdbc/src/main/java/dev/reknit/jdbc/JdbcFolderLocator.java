@@ -1,5 +1,17 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.connection.Drivers;
+import dev.reknit.jdbc.folder.JdbcFolder;
+import dev.reknit.jdbc.folder.JdbcFolderView;
+import dev.reknit.jdbc.folder.ObjectName;
+import dev.reknit.jdbc.folder.SharedMarker;
+import dev.reknit.jdbc.lease.Leases;
+import dev.reknit.jdbc.shared.JdbcSharedStore;
+import dev.reknit.jdbc.shared.ObjectRows;
+import dev.reknit.jdbc.sql.Durations;
+import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.Table;
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderLocator;
@@ -67,7 +79,7 @@ public final class JdbcFolderLocator implements FolderLocator {
         Database database = connect(place);
         String name = name(place);
         if (!isObject(database, name)) {
-            return JdbcFolder.open(database, name, JdbcStore.LEASE.toMillis());
+            return JdbcFolder.open(database, name, Durations.LEASE.toMillis());
         }
         return JdbcSharedStore.openFolder(database, ObjectName.parse(name));
     }
@@ -77,7 +89,7 @@ public final class JdbcFolderLocator implements FolderLocator {
         boolean known = false;
         try {
             boolean is = name.contains("/")
-                    && new SharedMigration(database, ObjectName.parse(name).store()).isShared();
+                    && new SharedMarker(database, ObjectName.parse(name).store()).isShared();
             known = true;
             return is;
         } catch (IOException e) {

@@ -1,5 +1,9 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.SqlAdvice;
+import dev.reknit.jdbc.sql.Table;
 import dev.reknit.runtime.quorum.MemberStore;
 import dev.reknit.runtime.quorum.Quorum;
 import java.io.IOException;

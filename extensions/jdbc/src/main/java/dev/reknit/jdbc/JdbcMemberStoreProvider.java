@@ -1,5 +1,6 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.jdbc.connection.Drivers;
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.quorum.MemberStore;
 import dev.reknit.runtime.quorum.MemberStoreProvider;

@@ -1,5 +1,12 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.shared.JdbcSharedStore;
+import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.Table;
+import dev.reknit.jdbc.workflow.PostgresRunStore;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreException;

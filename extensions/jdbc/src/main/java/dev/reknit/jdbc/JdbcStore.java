@@ -1,5 +1,10 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.jdbc.connection.Connections;
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.connection.DriverConnector;
+import dev.reknit.jdbc.folder.JdbcFolder;
+import dev.reknit.jdbc.sql.Durations;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
@@ -17,16 +22,11 @@ import javax.sql.DataSource;
  * }</pre>
  */
 public final class JdbcStore {
-    static final Duration LEASE = Duration.ofSeconds(10);
-    static final Duration PATIENCE = Duration.ofSeconds(30);
-    static final Duration SHORTEST = Duration.ofSeconds(1);
-    static final Duration LONGEST = Duration.ofHours(1);
-
     private JdbcStore() {}
 
     /** Opens or creates a store with a lease of 10 seconds and a timeout of 30 seconds. */
     public static Store open(DataSource dataSource, String name, FolderStoreSettings settings) {
-        return open(dataSource, name, settings, LEASE, PATIENCE);
+        return open(dataSource, name, settings, Durations.LEASE, Durations.PATIENCE);
     }
 
     /**
@@ -41,23 +41,16 @@ public final class JdbcStore {
      */
     public static Store open(
             DataSource dataSource, String name, FolderStoreSettings settings, Duration lease, Duration timeout) {
-        long leaseMillis = millis("lease", lease);
-        long timeoutMillis = millis("timeout", timeout);
+        long leaseMillis = Durations.millis("lease", lease);
+        long timeoutMillis = Durations.millis("timeout", timeout);
         Connections connections = DataSources.of(Environment.current()).connections(dataSource);
         Database database = connect(connections, timeoutMillis).forLease(leaseMillis);
         return FolderStore.open(JdbcFolder.open(database, name, leaseMillis), settings);
     }
 
-    static long millis(String name, Duration value) {
-        if (value.compareTo(SHORTEST) < 0 || value.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException(name + " = " + value + "; allowed: 1s to 1h");
-        }
-        return value.toMillis();
-    }
-
     /** Connects to a database of the application, without keeping a connection. */
     static Database connect(DataSource dataSource) {
-        return connect(Connections.borrowed(dataSource), PATIENCE.toMillis());
+        return connect(Connections.borrowed(dataSource), Durations.PATIENCE.toMillis());
     }
 
     private static Database connect(Connections connections, long timeoutMillis) {
@@ -72,7 +65,7 @@ public final class JdbcStore {
         return Database.of(
                         Connections.own(connector),
                         connector.place(),
-                        PATIENCE.toMillis(),
+                        Durations.PATIENCE.toMillis(),
                         driver.getClass().getClassLoader())
                 .connect();
     }

@@ -1,5 +1,9 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.folder.JdbcFolder;
+import dev.reknit.jdbc.shared.JdbcSharedStore;
+import dev.reknit.jdbc.sql.Durations;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.SharedStore;
@@ -43,7 +47,7 @@ public final class JdbcStoreProvider implements StoreProvider {
     @Override
     public Store open(StoreSettings settings) {
         FolderStoreSettings form = FolderStoreSettings.of(settings);
-        long lease = millis(settings, LEASE, JdbcStore.LEASE);
+        long lease = millis(settings, LEASE, Durations.LEASE);
         return FolderStore.openConfigured(
                 JdbcFolder.open(connect(settings, lease), name(settings), lease), form, settings);
     }
@@ -54,7 +58,7 @@ public final class JdbcStoreProvider implements StoreProvider {
             return null;
         }
         FolderStoreSettings form = FolderStoreSettings.of(settings);
-        long lease = millis(settings, LEASE, JdbcStore.LEASE);
+        long lease = millis(settings, LEASE, Durations.LEASE);
         return JdbcSharedStore.open(connect(settings, lease), name(settings), lease, form);
     }
 
@@ -63,7 +67,7 @@ public final class JdbcStoreProvider implements StoreProvider {
     }
 
     private static Database connect(StoreSettings settings, long leaseMillis) {
-        long timeout = millis(settings, settings.text(TIMEOUT, "").isEmpty() ? PATIENCE : TIMEOUT, JdbcStore.PATIENCE);
+        long timeout = millis(settings, settings.text(TIMEOUT, "").isEmpty() ? PATIENCE : TIMEOUT, Durations.PATIENCE);
         return ConnectionSettings.of(settings)
                 .database(timeout)
                 .forLease(leaseMillis)
@@ -72,7 +76,7 @@ public final class JdbcStoreProvider implements StoreProvider {
 
     private static long millis(StoreSettings settings, String word, Duration otherwise) {
         Duration duration = settings.duration(word, otherwise);
-        if (duration.compareTo(JdbcStore.SHORTEST) < 0 || duration.compareTo(JdbcStore.LONGEST) > 0) {
+        if (duration.compareTo(Durations.SHORTEST) < 0 || duration.compareTo(Durations.LONGEST) > 0) {
             throw settings.refused(word, "allowed: 1s to 1h");
         }
         return duration.toMillis();

@@ -1,8 +1,8 @@
 /**
- * Stores, locks and transactions in a database. Start reading at {@link dev.reknit.jdbc.JdbcFolder}: a folder whose files
- * are rows, so that journal, snapshots, encryption and command line are those of a store on a disk. {@link
- * dev.reknit.jdbc.Database} retries transactions within deadlines, {@link dev.reknit.jdbc.Leases} decides who may write,
- * and {@link dev.reknit.jdbc.WriteChain} handles outages and failovers.
+ * The API of the database extension, and its service providers. Each package below uses only those before it:
+ * {@code sql}, {@code connection}, {@code lease}, {@code folder}, {@code shared}, {@code transaction}, {@code workflow}.
+ * Start reading at {@link dev.reknit.jdbc.JdbcStoreProvider} for stores, and at {@link dev.reknit.jdbc.AtomicDataSource}
+ * for transactions.
  */
 @NullMarked
 package dev.reknit.jdbc;

@@ -24,19 +24,19 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** An application in real time, with its store and locks in a database. Bound to the thread until it is closed. */
-final class Instance implements AutoCloseable {
-    static final Guard LOCK =
+public final class Instance implements AutoCloseable {
+    public static final Guard LOCK =
             Guard.of("lock", policy(Locked.class).with(Locked::value, "lock").with(Locked::maxWait, 2));
     private static final Guard LEADER =
             Guard.of("leader", policy(LeaderOnly.class).with(LeaderOnly::value, "leader"));
 
-    final Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
+    public final Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
     final RecordedEvents events = new RecordedEvents();
-    final HikariDataSource pool = new HikariDataSource();
+    public final HikariDataSource pool = new HikariDataSource();
     private final Environment.Binding binding = environment.bind();
 
     /** @param pooled whether to connect through a pool of two without auto-commit */
-    Instance(String url, boolean pooled) {
+    public Instance(String url, boolean pooled) {
         environment.add(events);
         pool.setJdbcUrl(url);
         pool.setMaximumPoolSize(2);
@@ -50,21 +50,21 @@ final class Instance implements AutoCloseable {
         }
     }
 
-    Instance set(String key, String value) {
+    public Instance set(String key, String value) {
         environment.configuration().set("reknit." + key, value);
         return this;
     }
 
-    Store store() {
+    public Store store() {
         return Stores.of(environment).named("default");
     }
 
-    void append(int number) {
+    public void append(int number) {
         long unused = store().append(1, to -> to.putInt(number), Durability.SYNC);
     }
 
     /** Reopens the store, and returns its records. */
-    List<Integer> recovered() {
+    public List<Integer> recovered() {
         Stores.of(environment).close();
         List<Integer> numbers = new ArrayList<>();
         store().read(store().first(), (position, type, data) -> numbers.add(data.getInt()));
@@ -72,7 +72,7 @@ final class Instance implements AutoCloseable {
     }
 
     /** Returns the token of a locked call, or 0 if it is rejected. */
-    long lock() {
+    public long lock() {
         try {
             return LOCK.call(Lease::token);
         } catch (LockedException rejected) {
@@ -80,13 +80,13 @@ final class Instance implements AutoCloseable {
         }
     }
 
-    boolean leads() {
+    public boolean leads() {
         AtomicBoolean ran = new AtomicBoolean();
         LEADER.run(() -> ran.set(true));
         return ran.get();
     }
 
-    static void await(BooleanSupplier condition) {
+    public static void await(BooleanSupplier condition) {
         long began = System.nanoTime();
         while (!condition.getAsBoolean()) {
             assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofMinutes(1));

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
 class MariaDbTest extends MySqlTest {
     @Override
-    MySqlServer newServer() throws Exception {
+    protected MySqlServer newServer() throws Exception {
         return MySqlServer.mariaDb();
     }
 }

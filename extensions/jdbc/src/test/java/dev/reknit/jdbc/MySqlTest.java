@@ -3,6 +3,13 @@ package dev.reknit.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.reknit.jdbc.folder.JdbcFolderTest;
+import dev.reknit.jdbc.folder.JdbcStoreContractTest;
+import dev.reknit.jdbc.folder.NetworkFaults;
+import dev.reknit.jdbc.lease.JdbcLeaseStoreTest;
+import dev.reknit.jdbc.shared.HandoverTest;
+import dev.reknit.jdbc.shared.SharedMigrationTest;
+import dev.reknit.jdbc.shared.SharedStoreTest;
 import dev.reknit.runtime.quorum.MemberStore;
 import dev.reknit.samples.postgres.MySqlServer;
 import java.io.IOException;
@@ -28,7 +35,7 @@ class MySqlTest {
     private final List<HikariDataSource> pools = new ArrayList<>();
     private MySqlServer server;
 
-    MySqlServer newServer() throws Exception {
+    protected MySqlServer newServer() throws Exception {
         return MySqlServer.mySql();
     }
 
@@ -63,7 +70,7 @@ class MySqlTest {
 
     @Nested
     class Log extends JdbcStoreContractTest.Log {
-        Log() {
+        public Log() {
             super(database(), JdbcStoreContractTest.ENCRYPTED_AND_COMPRESSED);
         }
     }
@@ -71,17 +78,17 @@ class MySqlTest {
     @Nested
     class Files extends JdbcFolderTest {
         @Override
-        TestDatabase newDatabase() {
+        protected TestDatabase newDatabase() {
             return database();
         }
 
         @Override
-        JdbcFolderTest another() {
+        protected JdbcFolderTest another() {
             return new Files();
         }
 
         @Override
-        int step() {
+        protected int step() {
             return 17;
         }
     }
@@ -89,7 +96,7 @@ class MySqlTest {
     @Nested
     class Handovers extends HandoverTest {
         @Override
-        DataSource newDatabase() {
+        protected DataSource newDatabase() {
             return pool();
         }
     }
@@ -97,7 +104,7 @@ class MySqlTest {
     @Nested
     class Migration extends SharedMigrationTest {
         @Override
-        TestDatabase newDatabase() {
+        protected TestDatabase newDatabase() {
             return database();
         }
     }
@@ -105,7 +112,7 @@ class MySqlTest {
     @Nested
     class Shared extends SharedStoreTest {
         @Override
-        String newUrl() {
+        protected String newUrl() {
             return server.newDatabaseUrl();
         }
     }
@@ -113,12 +120,12 @@ class MySqlTest {
     @Nested
     class Locks extends JdbcLeaseStoreTest {
         @Override
-        TestDatabase newDatabase() {
+        protected TestDatabase newDatabase() {
             return database();
         }
 
         @Override
-        int steps() {
+        protected int steps() {
             return 1_000;
         }
     }
@@ -126,12 +133,12 @@ class MySqlTest {
     @Nested
     class Network extends NetworkFaults {
         @Override
-        int port() {
+        protected int port() {
             return server.port();
         }
 
         @Override
-        String newUrl() {
+        protected String newUrl() {
             return server.newDatabaseUrl();
         }
     }

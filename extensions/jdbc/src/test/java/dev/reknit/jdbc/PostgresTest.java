@@ -4,6 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Durability;
+import dev.reknit.jdbc.folder.JdbcFolder;
+import dev.reknit.jdbc.folder.JdbcFolderTest;
+import dev.reknit.jdbc.folder.JdbcStoreContractTest;
+import dev.reknit.jdbc.lease.JdbcLeaseStoreTest;
+import dev.reknit.jdbc.lease.LockHolder;
+import dev.reknit.jdbc.shared.HandoverTest;
+import dev.reknit.jdbc.shared.SharedChaos;
+import dev.reknit.jdbc.shared.SharedCosts;
+import dev.reknit.jdbc.shared.SharedMigrationTest;
+import dev.reknit.jdbc.shared.SharedStoreTest;
+import dev.reknit.jdbc.transaction.AtomicCrashTest;
+import dev.reknit.jdbc.transaction.AtomicDataSourceTest;
+import dev.reknit.jdbc.transaction.DecisionTable;
+import dev.reknit.jdbc.transaction.Decisions;
+import dev.reknit.jdbc.transaction.JakartaTransactionsTest;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.Folder;
@@ -88,14 +103,14 @@ class PostgresTest {
 
     @Nested
     class Log extends JdbcStoreContractTest.Log {
-        Log() {
+        public Log() {
             super(database(), JdbcStoreContractTest.ENCRYPTED_AND_COMPRESSED);
         }
     }
 
     @Nested
     class Snapshots extends JdbcStoreContractTest.Snapshots {
-        Snapshots() {
+        public Snapshots() {
             super(database(), JdbcStoreContractTest.PLAIN);
         }
     }
@@ -103,17 +118,17 @@ class PostgresTest {
     @Nested
     class Files extends JdbcFolderTest {
         @Override
-        TestDatabase newDatabase() {
+        protected TestDatabase newDatabase() {
             return database();
         }
 
         @Override
-        JdbcFolderTest another() {
+        protected JdbcFolderTest another() {
             return new Files();
         }
 
         @Override
-        int step() {
+        protected int step() {
             return Boolean.getBoolean("reknit.slow") ? 1 : 11;
         }
     }
@@ -121,7 +136,7 @@ class PostgresTest {
     @Nested
     class RowsAndObjects extends AtomicDataSourceTest {
         @Override
-        DataSource newDatabase() {
+        protected DataSource newDatabase() {
             return newSchema();
         }
     }
@@ -129,7 +144,7 @@ class PostgresTest {
     @Nested
     class Jakarta extends JakartaTransactionsTest {
         @Override
-        DataSource newDatabase() {
+        protected DataSource newDatabase() {
             return newSchema();
         }
     }
@@ -137,12 +152,12 @@ class PostgresTest {
     @Nested
     class Crashes extends AtomicCrashTest {
         @Override
-        DataSource newDatabase() {
+        protected DataSource newDatabase() {
             return newSchema();
         }
 
         @Override
-        int step() {
+        protected int step() {
             return Boolean.getBoolean("reknit.slow") ? 1 : 11;
         }
     }
@@ -150,7 +165,7 @@ class PostgresTest {
     @Nested
     class Shared extends SharedStoreTest {
         @Override
-        String newUrl() {
+        protected String newUrl() {
             return server.newSchemaUrl();
         }
     }
@@ -159,7 +174,7 @@ class PostgresTest {
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     class Handovers extends HandoverTest {
         @Override
-        DataSource newDatabase() {
+        protected DataSource newDatabase() {
             return newSchema();
         }
     }
@@ -168,7 +183,7 @@ class PostgresTest {
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     class Migration extends SharedMigrationTest {
         @Override
-        TestDatabase newDatabase() {
+        protected TestDatabase newDatabase() {
             return database();
         }
     }
@@ -176,7 +191,7 @@ class PostgresTest {
     @Nested
     class Costs extends SharedCosts {
         @Override
-        DataSource newDatabase() {
+        protected DataSource newDatabase() {
             return newSchema();
         }
     }
@@ -185,7 +200,7 @@ class PostgresTest {
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     class Chaos extends SharedChaos {
         @Override
-        String newUrl() {
+        protected String newUrl() {
             return server.newSchemaUrl();
         }
     }
@@ -193,7 +208,7 @@ class PostgresTest {
     @Nested
     class Locks extends JdbcLeaseStoreTest {
         @Override
-        TestDatabase newDatabase() {
+        protected TestDatabase newDatabase() {
             return database();
         }
     }

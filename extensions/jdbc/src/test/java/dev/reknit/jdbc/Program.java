@@ -4,6 +4,7 @@ import static dev.reknit.runtime.Guard.policy;
 
 import dev.reknit.Locked;
 import dev.reknit.LockedException;
+import dev.reknit.jdbc.transaction.Decisions;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.atomic.Decider;
@@ -27,29 +28,29 @@ import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
 /** A program that keeps the same sum in a durable object and in a database, from its start to its end. */
-final class Program implements AutoCloseable {
+public final class Program implements AutoCloseable {
     /** Most of the time of a test would go into filling a segment with zeros. */
     private static final FolderStoreSettings SMALL =
             FolderStoreSettings.DEFAULTS.withLog(LogSettings.DEFAULTS.withSegmentBytes(32 << 10));
 
-    final Environment environment;
-    final RecordedEvents events = new RecordedEvents();
-    final AtomicDataSource database;
-    final Till till;
+    public final Environment environment;
+    public final RecordedEvents events = new RecordedEvents();
+    public final AtomicDataSource database;
+    public final Till till;
     private final Environment.Binding bound;
     private boolean ended;
 
     /** @param folder where its objects are */
-    Program(Folder folder, DataSource database) {
+    public Program(Folder folder, DataSource database) {
         this(folder, database, null);
     }
 
     /** @param defect alters how recovery asks for outcomes; null for none */
-    Program(Folder folder, DataSource database, UnaryOperator<Decider> defect) {
+    public Program(Folder folder, DataSource database, UnaryOperator<Decider> defect) {
         this(() -> FolderStore.open(folder, SMALL), database, defect);
     }
 
-    Program(Supplier<Store> store, DataSource database, UnaryOperator<Decider> defect) {
+    public Program(Supplier<Store> store, DataSource database, UnaryOperator<Decider> defect) {
         VirtualTime time = VirtualTime.autoAdvancing();
         environment = new Environment(time, time, null);
         environment.add(events);
@@ -83,12 +84,12 @@ final class Program implements AutoCloseable {
         }
     }
 
-    static void createLedger(DataSource database) {
+    public static void createLedger(DataSource database) {
         run(database, "create table if not exists ledger (amount bigint not null check (amount < 1000))");
     }
 
     /** Executes a statement on a connection of its own. */
-    static void run(DataSource database, String sql) {
+    public static void run(DataSource database, String sql) {
         try (Connection connection = database.getConnection()) {
             run(connection, sql);
         } catch (SQLException e) {
@@ -96,32 +97,32 @@ final class Program implements AutoCloseable {
         }
     }
 
-    static void run(Connection connection, String sql) throws SQLException {
+    public static void run(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             boolean unused = statement.execute(sql);
         }
     }
 
     /** Writes a row, as a part of whatever goes on. */
-    void enter(long amount) {
+    public void enter(long amount) {
         run(database, "insert into ledger values (" + amount + ")");
     }
 
     /** Adds to rows and object in an atomic method. */
-    void pay(long amount) {
+    public void pay(long amount) {
         till.atomically(() -> {
             enter(amount);
             till.deposit(amount);
         });
     }
 
-    void locked(Runnable body) {
+    public void locked(Runnable body) {
         Guard.of("report", policy(Locked.class).with(Locked::value, "report").with(Locked::maxWait, 0))
                 .run(body::run);
     }
 
     /** Whether anybody else would be refused that lock. */
-    boolean isLocked() {
+    public boolean isLocked() {
         try {
             Lease.without(() -> locked(() -> {}));
             return false;
@@ -131,7 +132,7 @@ final class Program implements AutoCloseable {
     }
 
     /** The sum of all rows that are committed. */
-    static long sum(DataSource database) {
+    public static long sum(DataSource database) {
         try (Connection connection = database.getConnection();
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("select coalesce(sum(amount), 0) from ledger")) {
@@ -152,10 +153,15 @@ final class Program implements AutoCloseable {
     }
 
     /** Ends without a word, as a process that is killed does. */
-    void vanish() {
+    public void vanish() {
         if (!ended) {
             ended = true;
             bound.close();
         }
+    }
+
+    /** Returns the data source that the application has wrapped. */
+    public DataSource pool() {
+        return database.source().target();
     }
 }

@@ -3,6 +3,7 @@ package dev.reknit.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.jdbc.sql.Table;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.monitor.StoreBean;
 import dev.reknit.runtime.event.Events;

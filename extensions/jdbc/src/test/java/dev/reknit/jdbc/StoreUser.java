@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A process that has a store open, and appends each number that it is given. Says what became of that. */
-final class StoreUser implements AutoCloseable {
+public final class StoreUser implements AutoCloseable {
     private final Process process;
     private final BufferedReader answers;
 
@@ -25,21 +25,21 @@ final class StoreUser implements AutoCloseable {
         this.answers = process.inputReader(StandardCharsets.UTF_8);
     }
 
-    static StoreUser start(String url, String name, String lease) throws IOException {
+    public static StoreUser start(String url, String name, String lease) throws IOException {
         return start(StoreUser.class, url, name, lease);
     }
 
     /** Another program that answers each number by a line. */
-    static StoreUser start(Class<?> main, String... arguments) throws IOException {
+    public static StoreUser start(Class<?> main, String... arguments) throws IOException {
         return launch("", main, arguments);
     }
 
     /** The same with the woven classes on its class path. */
-    static StoreUser startWoven(Class<?> main, String... arguments) throws IOException {
+    public static StoreUser startWoven(Class<?> main, String... arguments) throws IOException {
         return launch(WovenClasses.WOVEN + File.pathSeparator, main, arguments);
     }
 
-    Stream<String> answers() {
+    public Stream<String> answers() {
         return answers.lines();
     }
 
@@ -74,7 +74,7 @@ final class StoreUser implements AutoCloseable {
         }
     }
 
-    static void configure(Environment environment, String url, String name, String lease) {
+    public static void configure(Environment environment, String url, String name, String lease) {
         environment.configuration().set("reknit.store.default.type", "jdbc");
         environment.configuration().set("reknit.store.default.url", url);
         environment.configuration().set("reknit.store.default.name", name);
@@ -82,7 +82,7 @@ final class StoreUser implements AutoCloseable {
     }
 
     /** Has it append a number, and waits for what it says. */
-    String append(int number) throws IOException {
+    public String append(int number) throws IOException {
         begin(number);
         return answers.readLine();
     }
@@ -94,7 +94,7 @@ final class StoreUser implements AutoCloseable {
     }
 
     /** Sends the process a signal. */
-    void signal(String name) throws IOException, InterruptedException {
+    public void signal(String name) throws IOException, InterruptedException {
         int code = new ProcessBuilder("kill", "-" + name, "" + process.pid())
                 .start()
                 .waitFor();

@@ -1,5 +1,8 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.jdbc.connection.Connections;
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.folder.JdbcFolder;
 import dev.reknit.runtime.Environment;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.VirtualTime;
@@ -12,15 +15,15 @@ import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 
 /** A database for one test. Its time, and that of the processes which use it, passes only when the test says so. */
-final class TestDatabase {
-    static final long LEASE_MILLIS = 9_000;
+public final class TestDatabase {
+    public static final long LEASE_MILLIS = 9_000;
 
     private static final String NOW = "(select ms from test_time)";
 
-    final VirtualTime time = VirtualTime.autoAdvancing();
-    final RecordedEvents events = new RecordedEvents();
-    final Environment environment = new Environment(time, time, null);
-    final Wire wire;
+    public final VirtualTime time = VirtualTime.autoAdvancing();
+    public final RecordedEvents events = new RecordedEvents();
+    public final Environment environment = new Environment(time, time, null);
+    public final Wire wire;
     private final DataSource source;
 
     private TestDatabase(DataSource source) {
@@ -31,11 +34,11 @@ final class TestDatabase {
     }
 
     /** One in this JVM, which is empty. */
-    static TestDatabase inMemory() {
+    public static TestDatabase inMemory() {
         return new TestDatabase(emptyInMemory());
     }
 
-    static DataSource emptyInMemory() {
+    public static DataSource emptyInMemory() {
         JdbcDataSource source = new JdbcDataSource();
         source.setUrl("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
         return source;
@@ -45,7 +48,7 @@ final class TestDatabase {
         return new TestDatabase(source);
     }
 
-    void run(String... statements) {
+    public void run(String... statements) {
         try (Connection connection = source.getConnection();
                 Statement statement = connection.createStatement()) {
             for (String each : statements) {
@@ -57,12 +60,12 @@ final class TestDatabase {
     }
 
     /** Lets time pass in the database, and in no process. */
-    void pass(Duration by) {
+    public void pass(Duration by) {
         run("update test_time set ms = ms + " + by.toMillis());
     }
 
     /** As a process connects to it. */
-    Database connect() {
+    public Database connect() {
         try (Environment.Binding bound = environment.bind()) {
             return Database.of(Connections.borrowed(wire), "jdbc:test", 30_000, null)
                     .connect()
@@ -71,7 +74,7 @@ final class TestDatabase {
     }
 
     /** As a process opens its store. */
-    JdbcFolder open() {
+    public JdbcFolder open() {
         return JdbcFolder.open(connect(), "test", LEASE_MILLIS);
     }
 }

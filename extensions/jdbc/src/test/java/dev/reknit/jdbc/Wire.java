@@ -16,7 +16,7 @@ import java.util.logging.Logger;
 import javax.sql.DataSource;
 
 /** The way to a database, which can be cut at each message. */
-final class Wire implements DataSource {
+public final class Wire implements DataSource {
     /** What a connection says that has broken. */
     private static final String BROKEN = "08006";
 
@@ -34,22 +34,22 @@ final class Wire implements DataSource {
     private volatile int beforeMessage;
     private final AtomicReference<Runnable> beforeCommit = new AtomicReference<>(() -> {});
 
-    Wire(DataSource database) {
+    public Wire(DataSource database) {
         this.database = database;
     }
 
-    boolean isDown() {
+    public boolean isDown() {
         return down;
     }
 
     /** Returns the total length of the binary columns that were read since the first call. */
-    long bytesRead() {
+    public long bytesRead() {
         countsBytes = true;
         return bytesRead.get();
     }
 
     /** How many messages were sent so far. */
-    int messages() {
+    public int messages() {
         return messages.get();
     }
 
@@ -59,13 +59,13 @@ final class Wire implements DataSource {
      * @param message the number of the message that gets no answer
      * @param behind whether the database did what it said
      */
-    void cutAt(int message, boolean behind) {
+    public void cutAt(int message, boolean behind) {
         cutBehind = behind;
         cutAt = message;
     }
 
     /** Ends the process at its next messages: none from that number on gets through. */
-    void endAt(int message) {
+    public void endAt(int message) {
         cutForGood = true;
         cutAt(message, false);
     }
@@ -75,32 +75,32 @@ final class Wire implements DataSource {
      *
      * @param atEnd what ends then, too
      */
-    void endAt(int message, boolean behind, Runnable atEnd) {
+    public void endAt(int message, boolean behind, Runnable atEnd) {
         this.atEnd = atEnd;
         cutForGood = true;
         cutAt(message, behind);
     }
 
     /** Has something done before a message is sent. */
-    void before(int message, Runnable task) {
+    public void before(int message, Runnable task) {
         before = task;
         beforeMessage = message;
     }
 
     /** Runs a task once, when the next commit is counted but not yet sent. */
-    void beforeCommit(Runnable task) {
+    public void beforeCommit(Runnable task) {
         beforeCommit.set(task);
     }
 
     /** From now on, or not any more, no message gets through. */
-    void setDown(boolean is) {
+    public void setDown(boolean is) {
         down = is;
         cutForGood = false;
         cutAt = 0;
     }
 
     /** Gives no connection the next few times. */
-    void exhaust(int times) {
+    public void exhaust(int times) {
         exhausted = times;
     }
 

@@ -14,7 +14,7 @@ import net.bytebuddy.build.Plugin;
 import net.bytebuddy.dynamic.ClassFileLocator;
 
 /** Loads the classes of a package as the build leaves them that weaves a program. */
-final class WovenClasses extends URLClassLoader {
+public final class WovenClasses extends URLClassLoader {
     private static final String PACKAGE = "dev.reknit.jdbc.woven.";
     static final Path WOVEN = weave();
 
@@ -23,7 +23,7 @@ final class WovenClasses extends URLClassLoader {
     }
 
     /** An object of one of them, as something that all loaders know; of classes of its own, as another process has them. */
-    static <T> T make(Class<T> type, String name) {
+    public static <T> T make(Class<T> type, String name) {
         try {
             return type.cast(load(name).getDeclaredConstructor().newInstance());
         } catch (ReflectiveOperationException e) {
@@ -31,7 +31,7 @@ final class WovenClasses extends URLClassLoader {
         }
     }
 
-    static Class<?> load(String name) {
+    public static Class<?> load(String name) {
         try {
             return new WovenClasses(WOVEN.toUri().toURL()).loadClass(PACKAGE + name);
         } catch (IOException | ClassNotFoundException e) {

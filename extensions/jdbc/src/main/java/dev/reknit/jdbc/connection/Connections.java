@@ -1,0 +1,254 @@
+package dev.reknit.jdbc.connection;
+
+import dev.reknit.runtime.store.IoThread;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides connections by a deadline. Neither drivers nor pools accept one, so background threads open connections, and
+ * a caller takes the first that is opened or returned. Those threads also belong to no transaction of the application.
+ * Thread-safe.
+ */
+public final class Connections implements AutoCloseable {
+    private static final int MAX_OPEN = 8;
+
+    /** Bounds the threads that are stuck in a driver or pool. */
+    private static final int MAX_REQUESTS = 64;
+
+    private static final long OVERFLOW_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final Callable<Session> source;
+    private final @Nullable Callable<Session> overflow;
+    private final int maxIdle;
+    private final boolean plain;
+
+    /** Fair, so that a busy journal cannot starve lease renewals. Guards all fields below. */
+    private final ReentrantLock lock = new ReentrantLock(true);
+
+    private final Condition changed = lock.newCondition();
+    private final Deque<Session> idle = new ArrayDeque<>();
+
+    /** The deadlines of the unfinished requests for a new connection. */
+    private final List<Long> requests = new ArrayList<>();
+
+    private int inUse;
+    private int waiting;
+    private int users = 1;
+    private long nextOverflow = System.nanoTime();
+    private @Nullable SQLException failure;
+
+    private Connections(Callable<Session> source, @Nullable Callable<Session> overflow, int maxIdle, boolean plain) {
+        this.source = source;
+        this.overflow = overflow;
+        this.maxIdle = maxIdle;
+        this.plain = plain;
+    }
+
+    /** Opens its own connections, and keeps them. */
+    public static Connections own(DriverConnector driver) {
+        return new Connections(() -> Session.of(driver.connect()), null, MAX_OPEN, true);
+    }
+
+    /** Borrows a connection from the application's pool for each use. */
+    public static Connections borrowed(DataSource pool) {
+        return of(pool, 0);
+    }
+
+    /** Borrows, but keeps one connection: callers may wait for a store or lock while they hold all the others. */
+    public static Connections reserved(DataSource pool) {
+        return of(pool, 1);
+    }
+
+    private static Connections of(DataSource pool, int maxIdle) {
+        boolean hikari = HikariOverflow.supports(pool);
+        return new Connections(
+                () -> Session.of(pool.getConnection()),
+                hikari ? () -> HikariOverflow.open(pool) : null,
+                maxIdle,
+                hikari);
+    }
+
+    /** Returns whether the connections are known not to enlist in the transaction of the thread that uses them. */
+    boolean arePlain() {
+        return plain;
+    }
+
+    /** Waits for a connection until a {@link System#nanoTime()}. Preserves an interrupt, but ignores it. */
+    Session take(long deadline) throws SQLException {
+        lock.lock();
+        try {
+            waiting++;
+            if (idle.isEmpty()) {
+                awaitIdle(deadline);
+            }
+            inUse++;
+            return idle.pop();
+        } finally {
+            waiting--;
+            lock.unlock();
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void awaitIdle(long deadline) throws SQLException {
+        SQLException earlier = failure;
+        long began = System.nanoTime();
+        long step = Math.min(OVERFLOW_AFTER_NANOS, (deadline - began) / 2);
+        boolean interrupted = false;
+        try {
+            for (long now = began; idle.isEmpty(); now = System.nanoTime()) {
+                if (failure != null && failure != earlier) {
+                    throw failure;
+                }
+                if (deadline - now <= 0) {
+                    throw new SQLTransientConnectionException("no connection within " + (now - began) / 1_000_000
+                            + " ms. Check the server, the network and the size of the pool");
+                }
+                requestIfNeeded(now, deadline, now - began >= step);
+                try {
+                    long unused = changed.awaitNanos(Math.min(step, deadline - now));
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void requestIfNeeded(long now, long deadline, boolean starving) {
+        long promising = requests.stream().filter(each -> each - now > 0).count();
+        if (promising < waiting && inUse + promising < MAX_OPEN && requests.size() < MAX_REQUESTS) {
+            request(source, deadline);
+        }
+        if (overflow != null
+                && starving
+                && inUse == 0
+                && now - nextOverflow >= 0
+                && requests.size() < 2 * MAX_REQUESTS) {
+            nextOverflow = now + 4 * OVERFLOW_AFTER_NANOS;
+            request(overflow, now);
+        }
+    }
+
+    private void request(Callable<Session> from, long deadline) {
+        IoThread.executor().execute(() -> open(from, deadline));
+        requests.add(deadline);
+    }
+
+    /** A connection that arrives after its deadline is still used, but a late failure is out of date. */
+    private void open(Callable<Session> from, long deadline) {
+        Session opened = null;
+        SQLException failed = null;
+        try {
+            opened = from.call();
+        } catch (Exception | LinkageError e) {
+            failed = DriverConnector.redacted(
+                    e instanceof SQLException sql ? sql : new SQLException(e.toString(), e), List.of());
+        }
+        boolean kept;
+        lock.lock();
+        try {
+            requests.remove(Long.valueOf(deadline));
+            if (failed != null && deadline - System.nanoTime() > 0) {
+                failure = failed;
+            }
+            kept = opened != null && keep(opened);
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+        if (opened != null && !kept) {
+            opened.close();
+        }
+    }
+
+    private boolean keep(Session session) {
+        return idle.size() < Math.max(waiting, users > 0 ? maxIdle : 0) && idle.offerFirst(session);
+    }
+
+    /** Takes a connection back. After a failure it is discarded, with the idle ones, which lead to the same server. */
+    void giveBack(Session session, boolean healthy) {
+        List<Session> discarded = new ArrayList<>();
+        lock.lock();
+        try {
+            inUse--;
+            if (!healthy) {
+                discarded.addAll(idle);
+                idle.clear();
+            }
+            if (healthy && keep(session)) {
+                changed.signal();
+            } else {
+                discarded.add(session);
+                changed.signalAll();
+            }
+        } finally {
+            lock.unlock();
+        }
+        for (Session each : discarded) {
+            if (!healthy) {
+                each.abort();
+            }
+            each.close();
+        }
+    }
+
+    /** Adds a user, who has to {@link #close} this too. */
+    public Connections retain() {
+        lock.lock();
+        try {
+            users++;
+            return this;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public boolean isClosed() {
+        lock.lock();
+        try {
+            return users == 0;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Removes a user. Without any, no connection is kept, but a running call can still release its lock. */
+    @Override
+    public void close() {
+        List<Session> discarded = new ArrayList<>();
+        lock.lock();
+        try {
+            if (--users == 0) {
+                discarded.addAll(idle);
+                idle.clear();
+            }
+        } finally {
+            lock.unlock();
+        }
+        discarded.forEach(Session::close);
+    }
+
+    /** Closes a connection that may be broken. */
+    public static void drop(Connection connection) {
+        try {
+            connection.close();
+        } catch (SQLException broken) {
+            // It is gone in either case.
+        }
+    }
+}

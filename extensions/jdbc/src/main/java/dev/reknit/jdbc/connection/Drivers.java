@@ -1,0 +1,64 @@
+package dev.reknit.jdbc.connection;
+
+import dev.reknit.jdbc.sql.Places;
+import java.sql.Driver;
+import java.sql.SQLException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Which driver is for which database. */
+public final class Drivers {
+    private Drivers() {}
+
+    /**
+     * Finds one.
+     *
+     * @param name of its class; empty for any that takes the url
+     * @return null if there is none
+     */
+    public static @Nullable Driver find(List<Driver> drivers, String url, String name) {
+        return flaw(url) != null
+                ? null
+                : drivers.stream()
+                        .filter(each -> name.isEmpty()
+                                ? accepts(each, url)
+                                : each.getClass().getName().equals(name))
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /** Finds the mistakes for which a driver would log the password. */
+    private static @Nullable String flaw(String url) {
+        boolean postgres = url.startsWith("jdbc:postgresql:");
+        if ((postgres || url.startsWith("jdbc:mariadb:")) && Places.of(url).contains("***@")) {
+            return "the driver does not accept a login before the host; set user and password separately";
+        }
+        return postgres && url.matches("(?s).*%(?!\\p{XDigit}{2}).*") ? "write a percent sign in the url as %25" : null;
+    }
+
+    private static boolean accepts(Driver driver, String url) {
+        try {
+            return driver.acceptsURL(
+                    url.startsWith("jdbc:postgresql:") ? Places.of(url) : url); // It logs bad ones whole.
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
+    /** Why there is none, and what to do about it. */
+    public static String missing(List<Driver> there, String url, String name) {
+        String flaw = flaw(url);
+        if (flaw != null) {
+            return flaw;
+        }
+        List<String> names =
+                there.stream().map(each -> each.getClass().getName()).toList();
+        String found = names.isEmpty() ? "there is none" : "there are " + String.join(", ", names);
+        String wanted =
+                name.isEmpty() ? "no driver on the class path is for " + Places.of(url) : "there is no such driver";
+        String cure = url.startsWith("jdbc:postgresql:")
+                ? "; add org.postgresql:postgresql to the dependencies"
+                : "; add the driver of the database to the dependencies";
+        return wanted + ", " + found + cure;
+    }
+}

@@ -1,0 +1,92 @@
+package dev.reknit.jdbc.folder;
+
+import dev.reknit.jdbc.lease.Leases;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.runtime.atomic.LogParticipant;
+import dev.reknit.runtime.store.LogTail;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the application's transactions write the log of a {@link JdbcFolder} in the same database, so that rows and
+ * objects need one commit and no second connection.
+ *
+ * <p>A transaction inserts the {@link LogTail} as an ordinary piece, under the condition of the {@link WriteChain}. It
+ * locks the lease {@code for key share}, which delays a takeover but neither renewals nor other writes. Only PostgreSQL
+ * has that lock, and only {@code read committed} sees the current lease. In all other cases nothing is inserted, and the
+ * store commits by itself first. Thread-safe.
+ */
+public final class CarriedTails {
+    private final JdbcFolder folder;
+
+    /** By the identity of a schema, the statement for its transactions; empty if the store is not in it. */
+    private final Map<Object, String> inserts = new ConcurrentHashMap<>();
+
+    /** One tail, with the statement that inserts it and returns a row if it did. */
+    public record Insert(String sql, List<Object> parameters, Runnable committed) {}
+
+    CarriedTails(JdbcFolder folder) {
+        this.folder = folder;
+    }
+
+    /**
+     * Returns null if a transaction in PostgreSQL cannot carry the records of a participant.
+     *
+     * @param identity of the transaction's database and schema
+     * @param schema its quoted name
+     */
+    public static @Nullable Insert insert(
+            Connection connection, Object identity, String schema, LogParticipant prepared) throws SQLException {
+        return prepared.log().files() instanceof JdbcFolder folder
+                ? folder.carriedTails().insert(folder.carriedTails().statement(connection, identity, schema), prepared)
+                : null;
+    }
+
+    private @Nullable Insert insert(String sql, LogParticipant prepared) {
+        LogTail tail =
+                sql.isEmpty() || folder.outage() != null ? null : prepared.log().tail(prepared.position());
+        LastWrite.Piece piece = tail == null ? null : folder.newPiece(tail.file(), tail.offset());
+        if (tail == null || piece == null || tail.bytes().length > Pieces.MOST) {
+            return null;
+        }
+        WriteChain chain = folder.chain(); // Read after the tail, so that it covers all bytes before that.
+        Object[] parameters = chain.last().parameters(piece.file(), piece.position(), piece.number(), tail.bytes());
+        return new Insert(sql, Arrays.asList(parameters), () -> tail.committed(() -> chain.carried(piece)));
+    }
+
+    private String statement(Connection connection, Object identity, String schema) throws SQLException {
+        String sql = inserts.get(identity);
+        if (sql == null) {
+            sql = !isIn(connection, schema)
+                    ? ""
+                    : (Pieces.INSERT + " select id, ?, ?, ?, ? from reknit_lease where "
+                                    + LastWrite.CONDITION
+                                    + " and current_setting('transaction_isolation') = 'read committed'"
+                                    + " for key share returning 1")
+                            .replace("reknit_", schema + ".reknit_");
+            inserts.put(identity, sql);
+        }
+        return sql;
+    }
+
+    /** Avoids any error, which would abort the application's transaction. */
+    private boolean isIn(Connection connection, String schema) throws SQLException {
+        String leases = schema + ".reknit_lease";
+        String pieces = schema + ".reknit_piece";
+        String allowed = "select count(*) from (values (?, 'select'), (?, 'update'), (?, 'select'), (?, 'insert'))"
+                + " needed (name, privilege) where has_table_privilege(to_regclass(name), privilege)";
+        Leases.Row lease = folder.chain().last().lease();
+        return Sql.number(connection, allowed, leases, leases, pieces, pieces) == 4
+                && Sql.number(
+                                connection,
+                                "select count(*) from " + leases + " where id = ? and process like ?",
+                                lease.id(),
+                                lease.holder().process() + "%")
+                        == 1;
+    }
+}

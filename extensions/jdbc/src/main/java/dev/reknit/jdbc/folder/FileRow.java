@@ -1,0 +1,18 @@
+package dev.reknit.jdbc.folder;
+
+import dev.reknit.jdbc.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+
+/** A file of a folder, without what is in it. */
+public record FileRow(long number, String name, long size) {
+    /** Those of a folder, by name. */
+    static List<FileRow> all(Connection connection, long folder) throws SQLException {
+        return Sql.list(
+                connection,
+                "select file, name, size from reknit_file where folder = ? order by name",
+                row -> new FileRow(row.getLong(1), row.getString(2), row.getLong(3)),
+                folder);
+    }
+}

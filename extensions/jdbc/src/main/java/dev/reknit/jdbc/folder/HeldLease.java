@@ -1,0 +1,98 @@
+package dev.reknit.jdbc.folder;
+
+import dev.reknit.jdbc.lease.Holder;
+import dev.reknit.jdbc.lease.Leases;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.store.StoreLockedException;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The lease that this process has of a store, renewed by its {@link LeaseKeeper} until it is closed. Whether it has expired does not matter as long as nobody
+ * else has taken it, and that is found out by each write.
+ */
+final class HeldLease implements AutoCloseable {
+    private static final int LOOKS = 10;
+
+    private final LeaseKeeper keeper;
+    private final String place;
+    private final long id;
+    private final long token;
+    private final WriteChain chain;
+
+    private HeldLease(LeaseKeeper keeper, String place, Leases.Row row) {
+        this.keeper = keeper;
+        this.place = place;
+        this.id = row.id();
+        this.token = row.token();
+        this.chain = new WriteChain(keeper.leases(), row, place);
+    }
+
+    /**
+     * Takes a lease. Whoever has it is given the time to renew it; who does not has ended.
+     *
+     * @param name of the row
+     * @param place what it is about, for messages
+     * @throws StoreLockedException if another process has it and is alive, or this one has it
+     */
+    static HeldLease take(LeaseKeeper keeper, String name, String place) throws IOException {
+        Leases leases = keeper.leases();
+        long millis = keeper.millis();
+        Holder self = Holder.ofThisProcess();
+        Leases.Row before = leases.take(name, self, millis, -1);
+        while (!before.holder().equals(self)) {
+            if (before.holder().isHere()) {
+                throw new StoreLockedException(
+                        place, "this process, " + before.holder().words());
+            }
+            boolean isGone = before.holder().isGone();
+            if (!isGone) {
+                sleep(
+                        leases.database().environment(),
+                        Math.max(1, Math.min(before.expires() - before.now(), millis / LOOKS)));
+            }
+            Leases.Row row = leases.take(name, self, millis, isGone ? before.token() : -1);
+            if (!row.holder().equals(self) && (row.token() != before.token() || row.expires() > before.expires())) {
+                throw new StoreLockedException(place, row.holder().words());
+            }
+            before = row;
+        }
+        HeldLease held = new HeldLease(keeper, place, before);
+        keeper.add(held);
+        return held;
+    }
+
+    private static void sleep(Environment environment, long millis) throws IOException {
+        try {
+            environment.clock().sleep(TimeUnit.MILLISECONDS.toNanos(millis));
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            throw new IOException(
+                    "the thread was interrupted while it waited for the lease of a process that may have ended", stop);
+        }
+    }
+
+    String place() {
+        return place;
+    }
+
+    long id() {
+        return id;
+    }
+
+    /** It rises from one holder to the next. */
+    long token() {
+        return token;
+    }
+
+    WriteChain chain() {
+        return chain;
+    }
+
+    /** Lets the next one in; does nothing the second time. */
+    @Override
+    public void close() throws IOException {
+        chain.close();
+        keeper.release(this);
+    }
+}

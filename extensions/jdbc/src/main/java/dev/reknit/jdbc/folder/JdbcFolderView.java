@@ -1,0 +1,139 @@
+package dev.reknit.jdbc.folder;
+
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.Table;
+import dev.reknit.runtime.store.DataFile;
+import dev.reknit.runtime.store.ReadFile;
+import dev.reknit.runtime.store.ReadFolder;
+import dev.reknit.runtime.store.StoreException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A folder in a database that is only looked at: no lease is taken, so another process may have it open. */
+public final class JdbcFolderView extends ReadFolder {
+    private final String place;
+    private final Database database;
+    private final Pieces pieces;
+
+    private JdbcFolderView(String place, Database database, long folder) {
+        this.place = place;
+        this.database = database;
+        this.pieces = new Pieces(folder);
+    }
+
+    /**
+     * Looks at a folder.
+     *
+     * @param database belongs to the folder from now on, which closes it with itself, or if there is no such folder
+     */
+    public static JdbcFolderView of(Database database, String name) {
+        String place = database + "#" + name;
+        JdbcFolderView found = null;
+        try {
+            long folder = database.has(Table.PIECE)
+                    ? database.transact((connection, again) -> Sql.number(
+                            connection,
+                            "select id from reknit_lease where name = ? or name = ?",
+                            JdbcFolder.prefixed(name),
+                            ObjectName.PREFIX + name))
+                    : 0;
+            if (folder == 0) {
+                throw new StoreException(
+                        "There is no store " + name + " in " + database + "." + instead(database), null);
+            }
+            found = new JdbcFolderView(place, database, folder);
+            return found;
+        } catch (IOException e) {
+            throw new StoreException("Cannot read the store in " + place + ": " + e.getMessage() + ".", e);
+        } finally {
+            if (found == null) {
+                database.close();
+            }
+        }
+    }
+
+    private static String instead(Database database) throws IOException {
+        List<String> names = database.has(Table.PIECE) ? names(database) : List.of();
+        return names.isEmpty() ? " There is none at all." : " There are: " + String.join(", ", names) + ".";
+    }
+
+    private static List<String> names(Database database) throws IOException {
+        return database.transact((connection, again) -> {
+            List<String> names = new ArrayList<>();
+            try (Statement select = connection.createStatement();
+                    ResultSet rows = select.executeQuery("select name from reknit_lease order by name")) {
+                while (rows.next()) {
+                    String name = rows.getString(1);
+                    if (name.startsWith(JdbcFolder.prefixed(""))) {
+                        names.add(name.substring(JdbcFolder.prefixed("").length()));
+                    }
+                }
+            }
+            return names;
+        });
+    }
+
+    @Override
+    public List<String> list() throws IOException {
+        return rows().stream().map(FileRow::name).toList();
+    }
+
+    @Override
+    public DataFile open(String name) throws IOException {
+        return new File(row(name));
+    }
+
+    private List<FileRow> rows() throws IOException {
+        return database.execute((connection, again) -> FileRow.all(connection, pieces.folder()));
+    }
+
+    private FileRow row(String name) throws IOException {
+        return rows().stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new NoSuchFileException(name));
+    }
+
+    @Override
+    public void close() {
+        database.close();
+    }
+
+    @Override
+    public String toString() {
+        return place;
+    }
+
+    private final class File extends ReadFile {
+        private final FileRow row;
+
+        File(FileRow row) {
+            this.row = row;
+        }
+
+        /** What a deleted file had reads as zeros. */
+        @Override
+        public int read(long position, ByteBuffer into) throws IOException {
+            int length = (int) Math.max(0, Math.min(into.remaining(), row.size() - position));
+            if (length > 0) {
+                into.put(database.<byte[]>execute(
+                        (connection, again) -> pieces.read(connection, row.number(), position, length)));
+                if (!database.<Boolean>execute((connection, again) -> pieces.isThere(connection, row.number()))) {
+                    throw new NoSuchFileException(row.name());
+                }
+            }
+            return length;
+        }
+
+        @Override
+        public long size() {
+            return row.size();
+        }
+    }
+}

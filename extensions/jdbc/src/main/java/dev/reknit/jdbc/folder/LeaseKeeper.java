@@ -1,0 +1,154 @@
+package dev.reknit.jdbc.folder;
+
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.lease.Leases;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.internal.ExitHook;
+import dev.reknit.runtime.time.Scheduler.Cancellable;
+import java.io.IOException;
+import java.sql.PreparedStatement;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Renews the leases of this process in a database, all at once, at a third of their length. Safe for use by several threads. */
+public final class LeaseKeeper {
+    private final Leases leases;
+    private volatile long millis;
+    private final Map<Long, HeldLease> held = new LinkedHashMap<>();
+    private @Nullable Cancellable next;
+
+    /** Is there as long as there are leases, so that an application that closes its stores can be unloaded. */
+    private @Nullable ExitHook atEnd;
+
+    /**
+     * Creates the keeper of no lease.
+     *
+     * @param millis how long leases last
+     */
+    public LeaseKeeper(Leases leases, long millis) {
+        this.leases = leases;
+        this.millis = millis;
+    }
+
+    Leases leases() {
+        return leases;
+    }
+
+    long millis() {
+        return millis;
+    }
+
+    synchronized void add(HeldLease lease) {
+        held.put(lease.id(), lease);
+        beTold();
+        if (next == null) {
+            renewLater();
+        }
+    }
+
+    /** Stops renewing a lease, and frees it. */
+    void release(HeldLease lease) throws IOException {
+        if (remove(lease)) {
+            new Leases(leases.database().within(Leases.RELEASE_MILLIS))
+                    .release(lease.chain().last().lease());
+        }
+    }
+
+    private synchronized boolean remove(HeldLease lease) {
+        boolean removed = held.remove(lease.id(), lease);
+        if (held.isEmpty()) {
+            stop();
+            beToldNoMore();
+        }
+        return removed;
+    }
+
+    private void beTold() {
+        if (atEnd == null) {
+            atEnd = ExitHook.add("reknit-leases-end", this::end);
+        }
+    }
+
+    private void beToldNoMore() {
+        if (atEnd != null) {
+            atEnd.remove();
+            atEnd = null;
+        }
+    }
+
+    private void stop() {
+        if (next != null) {
+            next.cancel();
+            next = null;
+        }
+    }
+
+    /** The program ends. It may write until it is gone, and then the next one shall not wait long. */
+    void end() {
+        millis = Math.min(millis, Leases.LAST_MILLIS);
+        try {
+            renew(new Leases(leases.database().within(Leases.LAST_MILLIS)), working(), millis);
+        } catch (IOException unreachable) {
+            // They expire by themselves.
+        }
+        renewLater();
+    }
+
+    private synchronized List<HeldLease> working() {
+        return held.values().stream().filter(each -> !each.chain().hasFailed()).toList();
+    }
+
+    private synchronized void renewLater() {
+        stop();
+        if (!working().isEmpty()) {
+            long third = TimeUnit.MILLISECONDS.toNanos(millis) / Leases.RENEWALS;
+            next = leases.database().environment().scheduler().schedule(third, this::renew);
+        }
+    }
+
+    /** Also notices an outage or a failover while no store writes. An expired lease is still good if nobody took it. */
+    private void renew() {
+        List<HeldLease> all = working();
+        try {
+            renew(leases, all, millis);
+        } catch (IOException | RuntimeException e) {
+            all.stream()
+                    .findFirst()
+                    .ifPresent(each -> publish(StoreCode.DATABASE_LEASE_RENEWAL_FAILED.at(each.place(), e)));
+            all.forEach(each -> each.chain().suspend(e));
+        }
+        renewLater();
+    }
+
+    /** Renews the leases of stores, and fails those whose lease or writes are lost. */
+    private static void renew(Leases leases, List<HeldLease> held, long millis) throws IOException {
+        Database database = leases.database();
+        String expires = "expires = " + database.now() + " + " + millis;
+        int[] counts = database.transact((connection, again) -> {
+            try (PreparedStatement update = connection.prepareStatement("update reknit_lease set " + expires
+                    + " where expires > 0 and " + LastWrite.CONDITION + " and " + leases.durably())) {
+                for (HeldLease each : held) {
+                    Sql.bind(update, each.chain().last().parameters());
+                    update.addBatch();
+                }
+                return update.executeBatch();
+            }
+        });
+        for (int i = 0; i < counts.length; i++) {
+            WriteChain chain = held.get(i).chain();
+            if (counts[i] != 1) { // Usually a concurrent write has moved the chain on.
+                database.execute((connection, again) -> chain.verify(connection, chain.last())
+                        && leases.set(connection, chain.last().lease(), expires));
+            }
+        }
+    }
+
+    private void publish(StoreEvent event) {
+        leases.database().environment().publish(event);
+    }
+}

@@ -1,0 +1,66 @@
+package dev.reknit.jdbc.folder;
+
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.runtime.store.SharedStore.Member;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.util.List;
+
+/**
+ * An object of a shared store as the database knows it: {@code default/com.acme.Cart/ann}. What is a slash in the name of the store or the class is {@code %2F}.
+ *
+ * @param store its name
+ */
+public record ObjectName(String store, Member object) {
+    public static final String PREFIX = "object ";
+
+    /** The variant of UTF-8 whose bytes sort as Java's strings do. */
+    private static final Charset CESU_8 = Charset.forName("CESU-8");
+
+    public String text() {
+        String named = escaped(store) + "/" + escaped(object.name());
+        return object.key() == null ? named : named + "/" + object.key();
+    }
+
+    public String ofLease() {
+        return PREFIX + text();
+    }
+
+    private static String escaped(String name) {
+        return name.replace("%", "%25").replace("/", "%2F");
+    }
+
+    private static String plain(String escaped) {
+        return escaped.replace("%2F", "/").replace("%25", "%");
+    }
+
+    public static ObjectName parse(String text) {
+        String[] parts = text.split("/", 3);
+        return new ObjectName(plain(parts[0]), new Member(plain(parts[1]), parts.length < 3 ? null : parts[2]));
+    }
+
+    /** Returns the name in {@code reknit_object}. */
+    public byte[] bytes() {
+        return text().getBytes(CESU_8);
+    }
+
+    public static ObjectName of(byte[] bytes) {
+        return parse(new String(bytes, CESU_8));
+    }
+
+    /** Returns the pattern for the rows of a store's objects in {@code reknit_lease}, with {@code !} as its escape. */
+    public static String pattern(String store) {
+        return (PREFIX + escaped(store) + "/").replaceAll("[!%_]", "!$0") + "%";
+    }
+
+    /** Returns the saved objects of a shared store, migrated or not; none if it is not one. */
+    public static List<ObjectName> all(Database database, String store) throws IOException {
+        return database.execute((connection, again) -> Sql.list(
+                connection,
+                "select name from reknit_lease l where name like ? escape '!'"
+                        + " and exists (select 1 from reknit_file f where f.folder = l.id) order by name",
+                row -> parse(row.getString(1).substring(PREFIX.length())),
+                pattern(store)));
+    }
+}

@@ -1,0 +1,97 @@
+package dev.reknit.jdbc.folder;
+
+import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Sql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+
+/**
+ * The contents of files: what was written in one go is a piece, which lies over those written before. What no piece covers is 0.
+ *
+ * @param folder the number of the folder
+ */
+public record Pieces(long folder) {
+    /** The most bytes that a piece has, so that those that reach into a part of a file can be found by their positions. */
+    public static final int MOST = 256 << 10;
+
+    public static final String INSERT = "insert into reknit_piece (folder, file, position, number, data)";
+
+    private static final String OF_FILE = " from reknit_piece where folder = ? and file = ?";
+
+    /** Reads a part of a file. */
+    public byte[] read(Connection connection, long file, long from, int length) throws SQLException {
+        byte[] bytes = new byte[length];
+        try (PreparedStatement select = connection.prepareStatement(
+                "select position, data" + OF_FILE + " and position > ? and position < ? order by number")) {
+            Sql.bind(select, folder, file, from - MOST, from + length);
+            try (ResultSet rows = select.executeQuery()) {
+                while (rows.next()) {
+                    lay(rows.getBytes(2), rows.getLong(1) - from, bytes);
+                }
+            }
+        }
+        return bytes;
+    }
+
+    public static void lay(byte[] piece, long at, byte[] over) {
+        int from = (int) Math.max(0, -at);
+        int to = (int) Math.min(piece.length, over.length - at);
+        if (to > from) {
+            System.arraycopy(piece, from, over, (int) at + from, to - from);
+        }
+    }
+
+    /** Where the last piece of a file ends; 0 if there is none. */
+    long end(Connection connection, long file) throws SQLException {
+        long last = Sql.number(connection, "select max(position)" + OF_FILE, folder, file);
+        return Sql.number(
+                connection,
+                "select max(position + octet_length(data))" + OF_FILE + " and position >= ?",
+                folder,
+                file,
+                last - MOST);
+    }
+
+    boolean isThere(Connection connection, long file) throws SQLException {
+        return Sql.number(connection, "select count(*) from reknit_file where folder = ? and file = ?", folder, file)
+                == 1;
+    }
+
+    public void deleteFile(Connection connection, long file) throws SQLException {
+        Sql.update(connection, "delete" + OF_FILE, folder, file);
+        Sql.update(connection, "delete from reknit_file where folder = ? and file = ?", folder, file);
+    }
+
+    /** Deletes the pieces that lie entirely in a range. */
+    void clear(Connection connection, long file, long from, long to) throws SQLException {
+        Sql.update(
+                connection,
+                "delete" + OF_FILE + " and position >= ? and position <= ? and position + octet_length(data) <= ?",
+                folder,
+                file,
+                from,
+                to,
+                to);
+    }
+
+    public void insert(Connection connection, long file, long position, long number, byte[] data) throws SQLException {
+        Sql.update(connection, INSERT + " values (?, ?, ?, ?, ?)", folder, file, position, number, data);
+    }
+
+    /** Deletes the contents from a position on. */
+    public void cut(Connection connection, long file, long end) throws SQLException {
+        String length = Dialect.of(connection) == Dialect.MYSQL ? "? - position" : "cast(? - position as integer)";
+        Sql.update(connection, "delete" + OF_FILE + " and position >= ?", folder, file, end);
+        Sql.update(
+                connection,
+                "update reknit_piece set data = substring(data from 1 for " + length + ")"
+                        + " where folder = ? and file = ? and position > ? and position + octet_length(data) > ?",
+                end,
+                folder,
+                file,
+                end - MOST,
+                end);
+    }
+}

@@ -1,0 +1,32 @@
+package dev.reknit.jdbc.folder;
+
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.Table;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+
+/** Distinguishes a shared store from a store of one process, so that neither is opened as the other. */
+public record SharedMarker(Database database, String store) {
+    /** A file in the folder that the store would have if it were not shared. Its number is the time of the last listing. */
+    public static final String MARKER = "shared";
+
+    public static final String OF_STORE = " where folder in (select id from reknit_lease where name = ?)";
+    /** Returns whether the store is shared, in either layout. */
+    public boolean isShared() throws IOException {
+        return database.has(Table.FILE)
+                && database.<Boolean>execute(
+                        (connection, again) -> files(connection).contains(MARKER)
+                                || Sql.number(
+                                                connection,
+                                                "select 1 from reknit_lease where name like ? escape '!' limit 1",
+                                                ObjectName.pattern(store))
+                                        > 0);
+    }
+
+    public List<String> files(Connection connection) throws SQLException {
+        return Sql.run(connection, "select name from reknit_file" + OF_STORE + " limit 2", JdbcFolder.prefixed(store));
+    }
+}

@@ -1,0 +1,96 @@
+package dev.reknit.jdbc.lease;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.UUID;
+
+/**
+ * Who holds a lease.
+ *
+ * @param words for people; empty for nobody
+ * @param process for other processes: what tells the machine, the number of the process there, the copy of this class, and the one time that it took the lease
+ */
+public record Holder(String words, String process) {
+    private static final String HERE = UUID.randomUUID().toString();
+    private static final String MACHINE = machine();
+    private static final String SELF = describe();
+    private static final int PARTS = 4;
+
+    /** This process, as it takes something once. */
+    public static Holder ofThisProcess() {
+        String process = MACHINE + " " + ProcessHandle.current().pid() + " " + HERE + " " + UUID.randomUUID();
+        return new Holder(SELF, process);
+    }
+
+    private static String describe() {
+        ProcessHandle self = ProcessHandle.current();
+        Instant started = self.info().startInstant().orElse(Instant.EPOCH).truncatedTo(ChronoUnit.SECONDS);
+        return "process " + self.pid() + " on " + host() + ", started " + started;
+    }
+
+    private static String host() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return "an unnamed host";
+        }
+    }
+
+    /** Two processes that say the same here see each other. Where a system does not tell that, none is looked for. */
+    private static String machine() {
+        try {
+            String boot =
+                    Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
+            return boot + "/" + Files.readSymbolicLink(Path.of("/proc/self/ns/pid"));
+        } catch (IOException | UnsupportedOperationException e) {
+            return HERE;
+        }
+    }
+
+    /** Whether this very program is it. */
+    public boolean isHere() {
+        return process.contains(" " + HERE + " ");
+    }
+
+    /** Whether both stand for the same acquisition. A holder may append to its {@code process} later. */
+    public boolean is(Holder acquired) {
+        return process.startsWith(acquired.process);
+    }
+
+    /** Returns the form that no process takes for {@linkplain #isGone gone}, for a lease that outlasts its holder. */
+    Holder lasting() {
+        return new Holder(words, process + " lasting");
+    }
+
+    /** Whether it is a process of this machine that has certainly ended. In any doubt, its lease has to expire. */
+    public boolean isGone() {
+        String[] parts = process.split(" ");
+        return parts.length == PARTS && parts[0].equals(MACHINE) && hasEnded(Path.of("/proc"), parts[1]);
+    }
+
+    /** A missing process proves nothing if {@code /proc} hides other users, or belongs to another PID namespace. */
+    static boolean hasEnded(Path proc, String pid) {
+        try {
+            if (!Files.readSymbolicLink(proc.resolve("self"))
+                    .toString()
+                    .equals("" + ProcessHandle.current().pid())) {
+                return false;
+            }
+            if (Files.notExists(proc.resolve(pid))) {
+                return !Files.readString(proc.resolve("self/mounts"), StandardCharsets.ISO_8859_1)
+                        .contains("hidepid=");
+            }
+            // The main thread can be a zombie while other threads still run.
+            String status = Files.readString(proc.resolve(pid).resolve("status"), StandardCharsets.ISO_8859_1);
+            return status.contains("\nState:\tZ") && status.contains("\nThreads:\t1\n");
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package dev.reknit.jdbc.shared;
+
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.folder.ObjectName;
+import dev.reknit.jdbc.lease.Leases;
+import dev.reknit.jdbc.lease.ProcessLease;
+import dev.reknit.runtime.store.SharedStore.Request;
+import dev.reknit.runtime.store.StoreLockedException;
+import dev.reknit.runtime.time.Clock;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Acquires one object of a shared store: creates it, takes it if it is free, or waits for its holder. For one thread. */
+final class Acquisition {
+    private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final Database database;
+    private final ObjectRows rows;
+    private final ProcessLease lease;
+    private final SharedMigration migration;
+    private final ObjectName name;
+    private final Request request;
+    private final Clock clock;
+    private final long beganNanos;
+
+    /** The holder's lease at the previous look. */
+    private Leases.@Nullable Row seen;
+
+    private boolean holderIsAlive;
+
+    /** The server's time when this process first asked for the object; 0 if it has not. */
+    private long since;
+
+    /** An object's row as it was acquired, in a term of the lease. */
+    record Acquired(long id, long version, long term) {}
+
+    Acquisition(ObjectRows rows, ProcessLease lease, ObjectName name, Request request) {
+        this.database = rows.database();
+        this.rows = rows;
+        this.lease = lease;
+        this.migration = new SharedMigration(database, name.store());
+        this.name = name;
+        this.request = request;
+        this.clock = database.environment().clock();
+        this.beganNanos = clock.nanoTime();
+    }
+
+    /** @throws StoreLockedException if a live process keeps the object */
+    Acquired run() throws IOException {
+        Acquired acquired = null;
+        while (acquired == null) {
+            acquired = attempt();
+        }
+        return acquired;
+    }
+
+    private @Nullable Acquired attempt() throws IOException {
+        lease.checkAvailable();
+        long term = lease.renewedTerm();
+        ObjectRows.Row row = database.execute((connection, again) -> Optional.ofNullable(rows.find(connection, name)))
+                .orElse(null);
+        if (row == null) {
+            return create(term).orElse(null);
+        }
+        Leases.Row holder = row.lease();
+        if (row.owner().equals(SharedMigration.UNMIGRATED)) {
+            migration
+                    .fence(name, row.id())
+                    .ifPresent(
+                            older -> await(older, false, "Stop that process, which runs an older version of Reknit"));
+        } else if (holder == null || row.owner().equals(lease.name())) {
+            if (database.<Boolean>execute((connection, again) -> rows.take(connection, row, request))) {
+                return new Acquired(row.id(), row.version() + 1, term);
+            }
+        } else if (!revokeOrAsk(row, holder)) {
+            await(
+                    holder,
+                    row.movable(),
+                    row.movable()
+                            ? "It is still in use there, or cannot be saved. Try again, or raise reknit.store.<name>.timeout"
+                            : "Release it there, or obtain it there by Checkpoints.get, so that it is handed over");
+        }
+        return null;
+    }
+
+    private Optional<Acquired> create(long term) throws IOException {
+        return database.transact((connection, again) -> {
+            if (migration.list(connection, name)) {
+                if (rows.find(connection, name) == null) { // Transient if it was deleted in between.
+                    throw new SQLException(
+                            "its row in reknit_object is missing. Restore all reknit_ tables together", "40001");
+                }
+                return Optional.empty();
+            }
+            long id = migration.reserve(connection, name);
+            ObjectRows.insert(connection, id, name, lease.name(), request.movable(), request.hasOutbox());
+            return Optional.of(new Acquired(id, 0, term));
+        });
+    }
+
+    private boolean revokeOrAsk(ObjectRows.Row row, Leases.Row holder) throws IOException {
+        return database.execute((connection, again) -> {
+            if (lease.revoke(connection, row.owner(), holder)) {
+                return true;
+            }
+            since = since == 0 ? holder.now() : since;
+            rows.request(connection, row, since);
+            return false;
+        });
+    }
+
+    /** Gives up only on a holder that has proved to be alive, since the lease may be longer than the timeout. */
+    private void await(Leases.Row holder, boolean handsOver, String remedy) {
+        holderIsAlive = holder.holder().isHere()
+                || (seen != null && seen.id() == holder.id() && (holderIsAlive || holder.expires() > seen.expires()));
+        seen = holder;
+        long waited = clock.nanoTime() - beganNanos;
+        long limit = handsOver || request.movable() ? TimeUnit.MILLISECONDS.toNanos(database.timeoutMillis()) : 0;
+        String place = database + "#" + name.text();
+        String who = (holder.holder().isHere() ? "this process, " : "")
+                + holder.holder().words();
+        if (holderIsAlive && waited >= limit) {
+            throw new StoreLockedException(place, who, remedy);
+        }
+        request.whileWaiting().run();
+        try {
+            clock.sleep(Math.max(SHORTEST_PAUSE_NANOS, Math.min(LONGEST_PAUSE_NANOS, waited / 8)));
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            throw new StoreLockedException(place, who, "This thread was interrupted while it waited");
+        }
+    }
+}

@@ -1,0 +1,371 @@
+package dev.reknit.jdbc.shared;
+
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.folder.ObjectName;
+import dev.reknit.jdbc.lease.Leases;
+import dev.reknit.jdbc.lease.ProcessLease;
+import dev.reknit.jdbc.sql.Durations;
+import dev.reknit.jdbc.sql.Table;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.FolderStoreSettings;
+import dev.reknit.runtime.store.InlineStore;
+import dev.reknit.runtime.store.IoThread;
+import dev.reknit.runtime.store.SharedStore;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreLockedException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store in a database that several processes use. Each object has a {@linkplain ObjectRows row} that names its owner,
+ * and an {@link ObjectFolder}. The process has one {@link ProcessLease} and one {@link RequestPoller}, however many
+ * objects it holds. Thread-safe.
+ */
+public final class JdbcSharedStore implements SharedStore {
+    private final Database database;
+    private final String name;
+    private final FolderStoreSettings settings;
+    private final ProcessLease lease;
+    private final ObjectRows rows;
+    private final RequestPoller poller;
+
+    /** The objects of this process; empty while one is being acquired. */
+    private final Map<ObjectName, Optional<OwnedObject>> held = new ConcurrentHashMap<>();
+
+    private final Set<OwnedObject> suspended = ConcurrentHashMap.newKeySet();
+
+    /** Objects whose acquisition or release has failed, so that their rows may still name this process. */
+    private final Set<ObjectName> abandoned = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean recovering = new AtomicBoolean();
+    private final AtomicBoolean outageReported = new AtomicBoolean();
+    private volatile long confirmedTerm;
+    private volatile boolean closing;
+    private volatile boolean closesWithObject;
+
+    private JdbcSharedStore(Database database, String name, long leaseMillis, FolderStoreSettings settings)
+            throws IOException {
+        this.database = database;
+        this.name = name;
+        this.settings = settings;
+        this.lease = new ProcessLease(database, leaseMillis, database + "#" + name);
+        this.rows = new ObjectRows(database, lease.name());
+        this.confirmedTerm = lease.term();
+        this.poller = new RequestPoller(rows, this::notifyHolder, this::recoverLater);
+    }
+
+    /**
+     * Opens, creates or migrates a store.
+     *
+     * @param database belongs to the store from now on
+     */
+    public static JdbcSharedStore open(Database database, String name, long leaseMillis, FolderStoreSettings settings) {
+        JdbcSharedStore opened = null;
+        try {
+            database.require(Table.LEASE, Table.FILE, Table.PIECE, Table.OBJECT);
+            SharedMigration migration = new SharedMigration(database, name);
+            if (!migration.mark()) {
+                throw new StoreException(
+                        "The store " + name + " in " + database + " was created for a single process, and cannot be"
+                                + " shared. Remove reknit.store.<name>.shared, or give this store another name there",
+                        null);
+            }
+            migration.listAll();
+            opened = new JdbcSharedStore(database, name, leaseMillis, settings);
+            opened.poller.pollLater();
+            return opened;
+        } catch (IOException e) {
+            throw new StoreException(
+                    "Cannot open the store " + name + " in " + database + ": " + e.getMessage() + ".", e);
+        } finally {
+            if (opened == null) {
+                database.close();
+            }
+        }
+    }
+
+    /** Acquires the folder of one object for the command line. Closing it closes the database. */
+    public static Folder openFolder(Database database, ObjectName object) {
+        JdbcSharedStore store =
+                open(database, object.store(), Durations.LEASE.toMillis(), FolderStoreSettings.DEFAULTS);
+        try {
+            store.closesWithObject = true;
+            return store.call("open " + object.text(), () -> new ObjectFolder(store.own(object, pinned(List.of()))));
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    private static Request pinned(List<String> formerNames) {
+        return new Request(formerNames, false, true, () -> {}, () -> {});
+    }
+
+    @Override
+    public Store open(Member object, List<String> formerNames) {
+        return acquire(object, pinned(formerNames)).store();
+    }
+
+    @Override
+    public Ownership acquire(Member object, Request request) {
+        ObjectName own = new ObjectName(name, object);
+        return call("load " + own.text(), () -> {
+            for (String each : request.formerNames()) {
+                rename(new ObjectName(name, new Member(each, object.key())), own, request);
+            }
+            OwnedObject owned = own(own, request);
+            try {
+                ObjectFolder folder = new ObjectFolder(owned);
+                return new Loaded(new InlineStore(folder, settings), folder, owned);
+            } catch (IOException | RuntimeException | Error e) {
+                owned.release(false);
+                throw e;
+            }
+        });
+    }
+
+    private OwnedObject own(ObjectName object, Request request) throws IOException {
+        if (held.putIfAbsent(object, Optional.empty()) != null) {
+            throw new StoreLockedException(database + "#" + object.text(), "this process", "Release it first");
+        }
+        try {
+            OwnedObject owned =
+                    new OwnedObject(this, object, request, new Acquisition(rows, lease, object, request).run());
+            held.put(object, Optional.of(owned));
+            return owned;
+        } finally {
+            if (held.remove(object, Optional.empty())) {
+                abandoned.add(object);
+            }
+        }
+    }
+
+    /** If objects exist under both names, each keeps its own state. */
+    private void rename(ObjectName former, ObjectName own, Request request) throws IOException {
+        if (rows.contains(former) && !rows.contains(own)) {
+            OwnedObject owned = own(former, request);
+            try {
+                owned.rename(own);
+            } finally {
+                owned.release(owned.isNew());
+            }
+        }
+    }
+
+    private record Loaded(Store store, ObjectFolder folder, OwnedObject owned) implements Ownership {
+        @Override
+        public boolean isCertain() {
+            return store.failure() == null && owned.isCertain();
+        }
+
+        @Override
+        public boolean confirm() {
+            try {
+                owned.confirm();
+            } catch (IOException e) {
+                if (store.failure() == null) {
+                    throw new StoreException(
+                            "The store in " + owned + " is unavailable: " + e.getMessage()
+                                    + ". It resumes by itself; try again later.",
+                            e);
+                }
+            }
+            return store.failure() == null;
+        }
+
+        @Override
+        public void recovered() {
+            folder.dropPrefetched();
+        }
+
+        @Override
+        public void drained() {
+            owned.drained();
+        }
+    }
+
+    @Override
+    public List<Member> objects() {
+        return call("list the objects", () -> ObjectName.all(database, name)).stream()
+                .map(ObjectName::object)
+                .toList();
+    }
+
+    @Override
+    public boolean contains(Member object) {
+        return call("look for an object", () -> rows.contains(new ObjectName(name, object)));
+    }
+
+    @Override
+    public List<String> keys(String type, @Nullable String after, int limit) {
+        return call("list the keys of " + type, () -> {
+            if (after == null) {
+                new SharedMigration(database, name).listRecent();
+            }
+            return rows.keys(name, type, after, limit);
+        });
+    }
+
+    @Override
+    public List<String> undelivered(String type, @Nullable String after, int limit) {
+        return call("list the outboxes of " + type, () -> rows.undelivered(name, type, after, limit));
+    }
+
+    @Override
+    public void delete(Member object) {
+        ObjectName own = new ObjectName(name, object);
+        call("delete " + own.text(), () -> {
+            if (database.execute((connection, again) -> new Leases(database).find(connection, own.ofLease()) != null)) {
+                OwnedObject owned = own(own, pinned(List.of()));
+                try {
+                    owned.delete();
+                } finally {
+                    owned.release(false);
+                }
+            }
+            return true;
+        });
+    }
+
+    private <T> T call(String action, IoThread.Task<T> task) {
+        try {
+            lease.checkAvailable();
+            return task.run();
+        } catch (IOException e) {
+            throw new StoreException("Cannot " + action + " in " + database + ": " + e.getMessage() + ".", e);
+        }
+    }
+
+    private boolean notifyHolder(ObjectName object) {
+        Optional<OwnedObject> owned = held.get(object);
+        if (owned != null) {
+            owned.ifPresent(each -> each.request().whenWanted().run());
+        }
+        return owned != null;
+    }
+
+    private void recoverLater() {
+        if ((outageReported.get() || !suspended.isEmpty() || !abandoned.isEmpty() || lease.term() > confirmedTerm)
+                && !recovering.getAndSet(true)) {
+            var unused = database.environment().scheduler().schedule(0, this::recover);
+        }
+    }
+
+    /** Resumes objects after an outage, and finds those that were taken while the lease was revoked. */
+    private void recover() {
+        try {
+            suspended.forEach(OwnedObject::resume);
+            if (suspended.isEmpty() && outageReported.getAndSet(false)) {
+                database.environment().publish(StoreCode.DATABASE_AVAILABLE.at(this));
+            }
+            List.copyOf(abandoned).forEach(this::releaseAbandoned);
+            long term = lease.term();
+            if (term > confirmedTerm) {
+                held.values().forEach(each -> each.ifPresent(JdbcSharedStore::confirmIfPinned));
+                confirmedTerm = term;
+            }
+        } finally {
+            recovering.set(false);
+        }
+    }
+
+    /** An acquisition that begins after the row was read changes its version, so that this has no effect. */
+    private void releaseAbandoned(ObjectName object) {
+        abandoned.remove(object);
+        try {
+            lease.checkAvailable();
+            database.execute((connection, again) -> {
+                rows.withdraw(connection, object);
+                ObjectRows.Row row = rows.find(connection, object);
+                return row != null
+                        && !held.containsKey(object)
+                        && rows.release(connection, row.id(), row.version(), false) > 0;
+            });
+        } catch (IOException unavailable) {
+            abandoned.add(object);
+        }
+    }
+
+    /** A movable object is confirmed by its next call. */
+    private static void confirmIfPinned(OwnedObject owned) {
+        try {
+            if (!owned.request().movable()) {
+                owned.confirm();
+            }
+        } catch (IOException reported) {
+            // The object has failed, or is suspended.
+        }
+    }
+
+    void suspended(OwnedObject owned, IOException why) {
+        suspended.add(owned);
+        if (lease.outage() == null && !outageReported.getAndSet(true)) {
+            database.environment().publish(StoreCode.DATABASE_UNAVAILABLE.at(this, why.getMessage()));
+        }
+    }
+
+    void resumed(OwnedObject owned) {
+        suspended.remove(owned);
+    }
+
+    void released(ObjectName object, OwnedObject owned, boolean inDatabase) {
+        suspended.remove(owned);
+        held.remove(object);
+        if (!inDatabase) {
+            abandoned.add(object);
+        }
+        if (closesWithObject) {
+            close();
+        }
+    }
+
+    public Database database() {
+        return database;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public FolderStoreSettings settings() {
+        return settings;
+    }
+
+    ObjectRows rows() {
+        return rows;
+    }
+
+    public ProcessLease lease() {
+        return lease;
+    }
+
+    boolean isClosing() {
+        return closing;
+    }
+
+    @Override
+    public void beginClosing() {
+        closing = true;
+    }
+
+    @Override
+    public void close() {
+        try (database;
+                lease) {
+            poller.close();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return database + "#" + name;
+    }
+}

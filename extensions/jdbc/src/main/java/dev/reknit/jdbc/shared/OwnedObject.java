@@ -1,0 +1,350 @@
+package dev.reknit.jdbc.shared;
+
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.folder.ObjectName;
+import dev.reknit.jdbc.folder.Pieces;
+import dev.reknit.jdbc.lease.Leases;
+import dev.reknit.jdbc.lease.ProcessLease;
+import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.store.RemoteFolder;
+import dev.reknit.runtime.store.SharedStore.Request;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ownership of one object of a shared store, through which all of its reads and writes go. It has the states of a
+ * {@link WriteChain}, but no timer: the store {@linkplain #resume resumes} it after an outage. Thread-safe.
+ */
+final class OwnedObject {
+    /** Bounds stale reads after a failover that has lost the acquisition, but not the lease. */
+    private static final long CONFIRM_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final JdbcSharedStore store;
+    private final ObjectRows rows;
+    private final Database database;
+    private final ProcessLease lease;
+    private final ObjectName name;
+    private final Request request;
+    private final long id;
+    private final CompletableFuture<IOException> failure = new CompletableFuture<>();
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** The transactions that are not known to be committed. Guarded by the lock, as is the version. */
+    private final Queue<List<Write>> unconfirmed = new ArrayDeque<>(1);
+
+    private long version;
+    private volatile long confirmedTerm;
+    private volatile long confirmedNanos;
+    private volatile @Nullable IOException outage;
+    private volatile boolean resumes = true;
+    private volatile boolean drained;
+    private volatile boolean closed;
+
+    /** A part of a transaction. */
+    @FunctionalInterface
+    interface Write {
+        /** @param number higher than that of all earlier writes to the folder */
+        void apply(Connection connection, long folder, long number) throws SQLException;
+    }
+
+    record Piece(long file, long position, ByteBuffer data) implements Write {
+        @Override
+        public void apply(Connection connection, long folder, long number) throws SQLException {
+            new Pieces(folder).insert(connection, file, position, number, data.array());
+        }
+    }
+
+    OwnedObject(JdbcSharedStore store, ObjectName name, Request request, Acquisition.Acquired acquired) {
+        this.store = store;
+        this.rows = store.rows();
+        this.database = rows.database();
+        this.lease = store.lease();
+        this.name = name;
+        this.request = request;
+        this.id = acquired.id();
+        this.version = acquired.version();
+        this.confirmedTerm = acquired.term();
+        this.confirmedNanos = database.environment().clock().nanoTime();
+    }
+
+    long id() {
+        return id;
+    }
+
+    /** Returns whether this acquisition has created the object, and nothing is written yet. */
+    boolean isNew() {
+        return version == 0;
+    }
+
+    boolean isWritable() {
+        return !closed && !failure.isDone() && outage == null && lease.outage() == null;
+    }
+
+    Request request() {
+        return request;
+    }
+
+    Database database() {
+        return database;
+    }
+
+    boolean isCertain() {
+        long term = lease.term();
+        return term != ProcessLease.EXPIRED
+                && term == confirmedTerm
+                && database.environment().clock().nanoTime() - confirmedNanos < CONFIRM_NANOS;
+    }
+
+    /** Raises the version, which defeats a process that has seen the lease expired and is about to take the object. */
+    void confirm() throws IOException {
+        checkAvailable();
+        lease.renewedTerm();
+        if (!isCertain()) {
+            commit(List.of((connection, folder, number) -> {}));
+        }
+    }
+
+    /** Commits a transaction. If that fails with an outage, it stays queued. */
+    void commit(List<Write> writes) throws IOException {
+        lock.lock();
+        try {
+            if (!writes.isEmpty()) {
+                unconfirmed.add(writes);
+            }
+            try {
+                checkAvailable();
+                commitQueued();
+            } catch (IOException | RuntimeException e) {
+                suspend(e);
+                checkAvailable();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Tries to end an outage. */
+    void resume() {
+        lock.lock();
+        try {
+            checkNotFailed();
+            commitQueued();
+            outage = null;
+            store.resumed(this);
+        } catch (IOException | RuntimeException e) {
+            suspend(e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void commitQueued() throws IOException {
+        for (List<Write> writes = unconfirmed.peek(); writes != null; writes = unconfirmed.peek()) {
+            long term = lease.term();
+            long next = version + writes.size();
+            if (send(writes, next)) {
+                confirmedTerm = term;
+                confirmedNanos = database.environment().clock().nanoTime();
+            } else {
+                database.execute(
+                        (connection, again) -> verify(connection, next)); // An earlier attempt may have committed.
+            }
+            version = next;
+            unconfirmed.remove();
+        }
+    }
+
+    /** Returns false if the row has another version or owner. */
+    private boolean send(List<Write> writes, long next) throws IOException {
+        if (database.dialect() == Dialect.POSTGRESQL && writes.size() == 1 && writes.get(0) instanceof Piece piece) {
+            String sql = "with own as (" + rows.advance() + " returning id, version) " + Pieces.INSERT
+                    + " select id, ?, ?, version, ? from own";
+            return database.execute((connection, again) -> Sql.update(
+                            connection,
+                            sql,
+                            next,
+                            id,
+                            rows.self(),
+                            version,
+                            piece.file,
+                            piece.position,
+                            piece.data.array())
+                    == 1);
+        }
+        return database.transact((connection, again) -> {
+            if (Sql.update(connection, rows.advance(), next, id, rows.self(), version) == 0) {
+                return false;
+            }
+            for (int i = 0; i < writes.size(); i++) {
+                writes.get(i).apply(connection, id, version + i + 1);
+            }
+            return true;
+        });
+    }
+
+    /** Reads, and then checks that no row was lost or deleted by another owner, which would read as zeros. */
+    <T> T read(Database.Work<T> work) throws IOException {
+        checkAvailable();
+        lock.lock();
+        try {
+            checkAvailable();
+            return database.execute((connection, again) -> {
+                T result = work.run(connection, again);
+                verify(connection, version);
+                return result;
+            });
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private ObjectRows.Row verify(Connection connection, long expected) throws SQLException, IOException {
+        ObjectRows.Row row = rows.find(connection, name);
+        if (row != null && row.id() == id && row.owner().equals(rows.self()) && row.version() == expected) {
+            return row;
+        }
+        database.dialect().checkPrimary(connection); // A standby may still catch up.
+        if (row != null && row.id() == id && row.version() < version) {
+            throw fail(
+                    new IOException("the database has lost acknowledged writes, as after a failover to an asynchronous"
+                            + " standby. Load the object again to continue from the state that it has"),
+                    StoreCode.DATABASE_WRITES_LOST.at(this));
+        }
+        Leases.Row other = row == null ? null : row.lease();
+        String holder = other == null ? "another process" : other.holder().words();
+        throw fail(
+                new IOException("the object was taken over by " + holder
+                        + ", when the lease of this process had expired. Load it again, or raise the lease"),
+                StoreCode.DATABASE_LEASE_LOST.at(this, holder));
+    }
+
+    private IOException fail(IOException why, StoreEvent event) {
+        if (failure.complete(why)) {
+            database.environment().publish(event);
+            request.whenWanted().run();
+        }
+        return why;
+    }
+
+    private void suspend(Exception cause) {
+        IOException why = cause instanceof IOException io ? io : new IOException(cause.toString(), cause);
+        if (!resumes) {
+            failure.complete(why);
+        }
+        if (failure.isDone() || closed) {
+            unconfirmed.clear();
+            store.resumed(this);
+        } else if (outage == null) {
+            outage = why;
+            store.suspended(this, why);
+        }
+    }
+
+    private void checkAvailable() throws IOException {
+        checkNotFailed();
+        lease.checkAvailable();
+        IOException why = outage;
+        if (why != null) {
+            throw new RemoteFolder.UnavailableException(why);
+        }
+    }
+
+    void checkNotFailed() throws IOException {
+        if (failure.isDone()) {
+            throw new IOException(failure.join().getMessage(), failure.join().getCause());
+        }
+        if (closed) {
+            throw new IOException("the object was released");
+        }
+    }
+
+    @Nullable
+    String outage() {
+        IOException why = outage != null ? outage : lease.outage();
+        return why == null || !resumes || failure.isDone() ? null : why.getMessage();
+    }
+
+    void onFailure(Consumer<IOException> listener) {
+        var unused = failure.thenAccept(listener);
+    }
+
+    void failOnOutage() {
+        resumes = false;
+    }
+
+    void drained() {
+        drained = request.hasOutbox();
+    }
+
+    /** Deletes all rows of the object. It still has to be released. */
+    void delete() throws IOException {
+        database.transact((connection, again) -> {
+            if (!rows.delete(connection, id, version)
+                    && Sql.number(connection, "select count(*) from reknit_object where id = ?", id) > 0) {
+                verify(connection, version);
+            }
+            return true;
+        });
+    }
+
+    void rename(ObjectName to) throws IOException {
+        database.transact((connection, again) -> rows.rename(connection, id, version, to));
+    }
+
+    /**
+     * Releases the object. If the database is unavailable, the store does that later.
+     *
+     * @param isEmpty whether nothing of it was saved, so that no row is to remain
+     */
+    void release(boolean isEmpty) throws IOException {
+        lock.lock();
+        try {
+            if (!closed) {
+                boolean writable = isWritable();
+                boolean released = false;
+                closed = true;
+                try {
+                    if (writable) {
+                        releaseRow(isEmpty);
+                        released = true;
+                    }
+                } finally {
+                    store.released(name, this, released);
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void releaseRow(boolean isEmpty) throws IOException {
+        if (isEmpty) {
+            database.transact((connection, again) -> {
+                ObjectRows.Row row = rows.find(connection, name);
+                return row != null && row.waiter().equals(ObjectRows.NOBODY)
+                        ? rows.delete(connection, id, version)
+                        : rows.release(connection, id, version, true) > 0;
+            });
+        } else if (drained || !store.isClosing()) {
+            database.execute((connection, again) -> rows.release(connection, id, version, drained));
+        }
+    }
+
+    @Override
+    public String toString() {
+        return database + "#" + name.text();
+    }
+}

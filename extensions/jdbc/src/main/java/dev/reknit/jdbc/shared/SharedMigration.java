@@ -1,0 +1,151 @@
+package dev.reknit.jdbc.shared;
+
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.folder.JdbcFolder;
+import dev.reknit.jdbc.folder.ObjectName;
+import dev.reknit.jdbc.folder.SharedMarker;
+import dev.reknit.jdbc.lease.Holder;
+import dev.reknit.jdbc.lease.Leases;
+import dev.reknit.jdbc.sql.Sql;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Migrates a shared store from the layout with a lease per object, and fences the processes that use that layout.
+ *
+ * <ol>
+ *   <li>Opening marks the store, which keeps such processes from starting.
+ *   <li>Opening lists the objects in {@code reknit_object}, as {@link #UNMIGRATED}. Running processes still use them.
+ *   <li>The first acquisition of an object waits until its old lease is free, and takes that for good.
+ * </ol>
+ *
+ * <p>Each step is a transaction that can be repeated, and no data is copied. A new object gets a fenced lease too, or a
+ * running process could create a second object with its key.
+ */
+record SharedMigration(Database database, String store) {
+    /** The owner of an object whose own lease still counts. */
+    static final String UNMIGRATED = "unmigrated";
+
+    private static final long UPGRADE_MILLIS = TimeUnit.DAYS.toMillis(1);
+    private static final int BATCH = 200;
+
+    /** Marks the store as shared; false if it was created for a single process. */
+    boolean mark() throws IOException {
+        return database.transact((connection, again) -> {
+            List<String> files = new SharedMarker(database, store).files(connection);
+            if (files.isEmpty()) {
+                long folder = new Leases(database)
+                        .take(connection, JdbcFolder.prefixed(store), new Holder("", ""), 0, -1, 0)
+                        .id();
+                Sql.update(
+                        connection,
+                        "insert into reknit_file (folder, file, name, size) values (?, 1, ?, 0)",
+                        folder,
+                        SharedMarker.MARKER);
+            }
+            return files.isEmpty() || files.contains(SharedMarker.MARKER);
+        });
+    }
+
+    /** Lists the objects that are missing from {@code reknit_object}. */
+    void listAll() throws IOException {
+        List<String> missing = database.execute((connection, again) -> Sql.run(
+                connection,
+                "select name from reknit_lease l where expires < " + Leases.FENCED + " and name like ? escape '!'"
+                        + " and not exists (select 1 from reknit_object o where o.id = l.id)",
+                ObjectName.pattern(store)));
+        for (int from = 0; from < missing.size(); from += BATCH) {
+            List<String> batch = missing.subList(from, Math.min(missing.size(), from + BATCH));
+            database.transact((connection, again) -> {
+                // First, so that processes which start together take turns.
+                Sql.update(
+                        connection,
+                        "update reknit_file set file = " + database.now() + SharedMarker.OF_STORE + durably(),
+                        JdbcFolder.prefixed(store));
+                for (String each : batch) {
+                    list(connection, ObjectName.parse(each.substring(ObjectName.PREFIX.length())));
+                }
+                return true;
+            });
+        }
+    }
+
+    /** Lists the objects that older processes have created since, as long as some may be running. */
+    void listRecent() throws IOException {
+        if (database.<Boolean>execute((connection, again) -> Sql.number(
+                        connection,
+                        "select count(*) from reknit_file" + SharedMarker.OF_STORE + " and file > 1 and file > "
+                                + database.now() + " - " + UPGRADE_MILLIS,
+                        JdbcFolder.prefixed(store))
+                > 0)) {
+            listAll();
+        }
+    }
+
+    /** Lists one object, in a transaction; false if it does not exist. */
+    boolean list(Connection connection, ObjectName name) throws SQLException {
+        Leases.Row lease = new Leases(database).find(connection, name.ofLease());
+        if (lease != null && lease.expires() != Leases.FENCED) {
+            // An older process may have deleted or renamed an object after it was listed.
+            Sql.update(connection, "delete from reknit_object where id = ? and owner = ?", lease.id(), UNMIGRATED);
+            unlist(connection, name);
+            ObjectRows.insert(connection, lease.id(), name, UNMIGRATED, false, true);
+        }
+        return lease != null;
+    }
+
+    private void unlist(Connection connection, ObjectName name) throws SQLException {
+        Sql.update(
+                connection,
+                "delete from reknit_object where name = ? and owner = ?" + durably(),
+                name.bytes(),
+                UNMIGRATED);
+    }
+
+    /** Inserts the fenced lease of a new object, and returns its id. */
+    long reserve(Connection connection, ObjectName name) throws SQLException {
+        new Leases(database).checkLength(name.ofLease());
+        Sql.update(
+                connection,
+                "insert into reknit_lease (name, token, holder, process, expires) values (?, 1, '', '', ?)",
+                name.ofLease(),
+                Leases.FENCED);
+        return Sql.number(connection, "select id from reknit_lease where name = ?" + durably(), name.ofLease());
+    }
+
+    /** Fences a listed object, and leaves it free. Returns its lease instead if an older process holds that. */
+    Optional<Leases.Row> fence(ObjectName name, long id) throws IOException {
+        return database.transact((connection, again) -> {
+            // Waits for the locks by which the holder's writes check the token.
+            Sql.number(connection, "select id from reknit_lease where id = ?" + durably() + " for update", id);
+            Leases.Row lease = new Leases(database).find(connection, name.ofLease());
+            if (lease == null || lease.id() != id) {
+                unlist(connection, name);
+            } else if (lease.expires() != Leases.FENCED) {
+                if (lease.expires() > lease.now() && !lease.holder().isGone()) {
+                    return Optional.of(lease);
+                }
+                Sql.update(
+                        connection,
+                        "update reknit_lease set token = token + 1, holder = 'a newer version of Reknit', process = '', expires = ? where id = ?",
+                        Leases.FENCED,
+                        id);
+                // Versions number the pieces, which must lie over those of all earlier holders.
+                long version = (lease.token() + 1) << JdbcFolder.BITS_OF_A_PIECE;
+                if (Sql.update(connection, "update reknit_object set owner = '', version = ? where id = ?", version, id)
+                        == 0) {
+                    throw new SQLException("the row of " + name.text() + " was replaced meanwhile", "40001");
+                }
+            }
+            return Optional.empty();
+        });
+    }
+
+    private String durably() {
+        return " and " + database.dialect().locking() + " is not null";
+    }
+}

@@ -1,0 +1,140 @@
+package dev.reknit.jdbc.sql;
+
+import dev.reknit.runtime.internal.Redaction;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLRecoverableException;
+import java.sql.SQLTransientException;
+import java.util.Set;
+
+/** Classifies database errors, and describes them with a remedy. */
+public final class SqlAdvice {
+    /** SQL state classes: connection, transaction conflict, resources, operator intervention. */
+    private static final Set<String> PASSING_CLASSES = Set.of("08", "40", "53", "57");
+
+    private static final Set<String> PASSING = Set.of(
+            "25006", // read-only: the server is a standby
+            "25P03", // the session was idle in a transaction for too long
+            "42710", // another session is creating the table's row type
+            "42P07", // another session is creating the table
+            "55P03", // lock timeout
+            "HYT00", // the same in H2
+            "90067", // H2: the connection is broken
+            "90098", // H2: the database was closed
+            "90121"); // H2: the database is being closed
+
+    /** MySQL's errors without a specific state: table full, lock timeout, read-only, killed, idle for too long. */
+    private static final Set<Integer> PASSING_IN_MYSQL = Set.of(1020, 1114, 1205, 1290, 1317, 1836, 1927, 4031);
+
+    private static final int DUPLICATE_KEY_IN_MYSQL = 1062;
+    private static final int LOCK_TIMEOUT_IN_MYSQL = 1205;
+
+    /** A row has changed since the snapshot; the lock table is full. */
+    private static final Set<Integer> ROLLBACKS_IN_MYSQL = Set.of(1020, 1206);
+
+    private static final String RIGHTS = ". Grant the user select, insert, update and delete on the reknit_ tables."
+            + " If they are missing, create them with the DDL in the reknit-jdbc jar, or grant create on the schema";
+
+    private static final String UNREACHABLE = ". Start the server, or correct the url";
+
+    private SqlAdvice() {}
+
+    /** Whether the same may succeed later. */
+    public static boolean isPassing(SQLException failure) {
+        for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (each instanceof SQLTransientException || each instanceof SQLRecoverableException) {
+                return true;
+            }
+            if (each instanceof SQLException sql
+                    && (isPassing(state(sql))
+                            || isDuplicateKey(sql)
+                            || PASSING_IN_MYSQL.contains(sql.getErrorCode()))) {
+                return true;
+            }
+        }
+        return failure.getNextException() != null && isPassing(failure.getNextException());
+    }
+
+    private static boolean isPassing(String state) {
+        return PASSING.contains(state) || PASSING_CLASSES.contains(state.substring(0, Math.min(2, state.length())));
+    }
+
+    /** Whether a key exists, because of a concurrent insert or of an attempt that committed after all. */
+    public static boolean isDuplicateKey(SQLException failure) {
+        return state(failure).equals("23505") || failure.getErrorCode() == DUPLICATE_KEY_IN_MYSQL;
+    }
+
+    /** Whether the statement was at fault, and not the connection or the server that it leads to. */
+    public static boolean leavesConnectionUsable(SQLException failure) {
+        return isDuplicateKey(failure)
+                || state(failure).startsWith("40")
+                || (state(failure).startsWith("42") && !state(failure).equals("42P05"));
+    }
+
+    /**
+     * Whether the whole transaction was rolled back, and the next statement silently begins another: after a deadlock,
+     * or a reconnect by the driver. PostgreSQL rejects further statements instead.
+     */
+    public static boolean restartsTransaction(Connection connection, SQLException failure) throws SQLException {
+        if (Dialect.of(connection) == Dialect.POSTGRESQL) {
+            return false;
+        }
+        for (Throwable each : failure) {
+            if (each instanceof SQLException sql && isRollback(connection, sql)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isRollback(Connection connection, SQLException failure) throws SQLException {
+        if (failure.getErrorCode() == LOCK_TIMEOUT_IN_MYSQL) { // MySQL's driver gives it the state of a deadlock.
+            return Sql.number(connection, "select @@innodb_rollback_on_timeout + 0") != 0;
+        }
+        return state(failure).matches("40...|08...|25S03") || ROLLBACKS_IN_MYSQL.contains(failure.getErrorCode());
+    }
+
+    /** Whether a table is not there. */
+    public static boolean isTableMissing(SQLException failure) {
+        return state(failure).equals("42P01") || state(failure).startsWith("42S0");
+    }
+
+    private static String state(SQLException failure) {
+        String state = failure.getSQLState();
+        return state == null ? "" : state;
+    }
+
+    /** One or two sentences without the last full stop. */
+    public static String on(SQLException failure) {
+        return Redaction.of(summary(failure)) + remedy(state(failure));
+    }
+
+    private static String remedy(String state) {
+        return switch (state) {
+            case "42501", "90096" -> RIGHTS;
+            case "53300" -> ". Close connections of others, or raise max_connections of the server";
+            case "25006" -> ". Connect to the primary";
+            case "26000", "42P05" -> ". Behind PgBouncer, add prepareThreshold=0 to the url";
+            case "90067" -> UNREACHABLE;
+            default ->
+                switch (state.substring(0, Math.min(2, state.length()))) {
+                    case "08" -> UNREACHABLE;
+                    case "28" -> ". Set the right user and password";
+                    case "3D" -> ". Create the database, or correct the url";
+                    case "53" -> ". The server is out of disk space or memory: see its log";
+                    default -> "";
+                };
+        };
+    }
+
+    /** Without the place in the statement, which is ours. */
+    private static String summary(SQLException failure) {
+        String message = failure.getMessage();
+        String first = message == null
+                ? failure.toString()
+                : message.lines().findFirst().orElse("");
+        return first.replaceFirst("; SQL statement:$", "")
+                .replaceFirst("^(FATAL|ERROR): ", "")
+                .replaceFirst("\\.$", "");
+    }
+}

@@ -1,0 +1,396 @@
+package dev.reknit.jdbc.transaction;
+
+import dev.reknit.RefusedCallException;
+import dev.reknit.jdbc.shared.ObjectFolder;
+import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.SqlAdvice;
+import dev.reknit.jdbc.transaction.WatchedStatement.Step;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.Deciders;
+import dev.reknit.runtime.atomic.LogParticipant;
+import dev.reknit.runtime.atomic.OuterTransaction;
+import dev.reknit.runtime.atomic.Participant;
+import dev.reknit.runtime.atomic.PendingUnit;
+import dev.reknit.runtime.atomic.RolledBackException;
+import dev.reknit.runtime.lock.Lease;
+import dev.reknit.runtime.store.StoreException;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A database transaction in an atomic unit. While the objects prepare, it inserts a row into the {@link DecisionTable},
+ * so its commit decides the unit.
+ *
+ * <p>A unit may use several databases. The transaction that writes decides, and the others may only read. For the
+ * thread of the unit.
+ */
+public abstract class DecidingTransaction implements OuterTransaction {
+    public final TransactionSource source;
+    final QueryScopes scopes = new QueryScopes(this);
+
+    /** Null until the unit is known. */
+    public @Nullable AtomicUnit unit;
+
+    /** Null if it belongs to the atomic method. */
+    @Nullable
+    PendingUnit pending;
+
+    /** Whether the application has rolled it back inside an atomic method that is still running. */
+    boolean isRolledBack;
+
+    long statements;
+    long updates;
+    boolean isExposed;
+
+    /** Whether it records a step of a run that any process may continue. */
+    public boolean needsSharedObjects;
+
+    /** The transactions of the unit, one for each data source. They share this list. */
+    private List<DecidingTransaction> group = new ArrayList<>(List.of(this));
+
+    /** The running atomic calls that can fail without ending the unit, the innermost first. */
+    private final Deque<QueryScopes.Scope> calls = new ArrayDeque<>(2);
+
+    /** Null unless it decides for other participants. */
+    private @Nullable Decision decision;
+
+    private @Nullable CommitUnknownException unknown;
+
+    /** The failure by which the database has discarded earlier statements, if any. */
+    private @Nullable SQLException aborted;
+
+    private @Nullable Dialect dialect;
+
+    /** Whether the last statement was DDL that had no rows to commit. */
+    private boolean followsDdl;
+
+    DecidingTransaction(TransactionSource source) {
+        this.source = source;
+    }
+
+    /** Runs statements of Reknit in this transaction, with a deadline. */
+    public abstract <T> T onConnection(Sql.Work<T> work) throws SQLException;
+
+    /** Returns false only if it is certain that nothing was written. */
+    abstract boolean mayHaveWritten() throws SQLException;
+
+    /** Commits, or records that the outcome is unknown; throws if the transaction was rolled back instead. */
+    abstract void commit(AtomicUnit of);
+
+    /** Ends it without deciding anything, unless it has ended. Does not throw. */
+    abstract void dismiss(boolean commits);
+
+    // ---- joining a unit
+
+    final boolean isOf(TransactionSource other) {
+        return source == other;
+    }
+
+    /** Joins a running unit, beside the transactions that it may have in other databases. */
+    public final void join(AtomicUnit running) {
+        unit = running;
+        int nested = running.depth() - 1;
+        if (running.outer() instanceof DecidingTransaction first) {
+            group = first.group;
+            group.add(this);
+            nested = first.calls.size();
+        } else {
+            running.decidedBy(this);
+        }
+        for (int i = 0; i < nested; i++) {
+            calls.push(scopes.open());
+        }
+    }
+
+    final void leaveGroup() {
+        group.remove(this);
+    }
+
+    /** Returns the unit's transaction on a data source; null if it has none. */
+    public static @Nullable DecidingTransaction find(@Nullable AtomicUnit unit, TransactionSource source) {
+        if (unit != null && unit.outer() instanceof DecidingTransaction first) {
+            for (DecidingTransaction each : first.group) {
+                if (each.isOf(source)) {
+                    return each;
+                }
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public void attach(PendingUnit to) {
+        pending = to;
+        unit = to.unit();
+    }
+
+    // ---- statements of the application
+
+    public final void on(Step step, CharSequence sql) throws SQLException {
+        checkNotRolledBack();
+        if (!sql.isEmpty()) {
+            checkCommitsNoRows(sql);
+        }
+        if (step.isUpdate()) {
+            if (updates == 0) {
+                checkNoOtherWriter(source, step);
+            }
+            updates++;
+            scopes.updated();
+        } else if (step != Step.WAS_QUERY) {
+            scopes.beforeQuery(statements == 0);
+        }
+        isExposed |= step == Step.EXPOSED;
+        statements++;
+    }
+
+    private void checkCommitsNoRows(CharSequence sql) throws SQLException {
+        dialect = dialect == null ? dialect() : dialect;
+        ImplicitCommit commit = ImplicitCommit.of(sql, dialect);
+        if (commit == ImplicitCommit.WITH_CHANGES
+                || (commit == ImplicitCommit.OF_EARLIER_CHANGES && (isExposed || !followsDdl) && mayHaveWritten())) {
+            throw new SQLException(
+                    unit
+                            + " cannot run this statement: the database would commit implicitly, and the rows could no longer"
+                            + " roll back with the objects. Run DDL before any other statement or outside of the"
+                            + " transaction, and use delete instead of truncate",
+                    "25001");
+        }
+        followsDdl = commit != ImplicitCommit.NONE;
+    }
+
+    Dialect dialect() throws SQLException {
+        return onConnection(Dialect::of);
+    }
+
+    /** The application may catch the failure and continue, so the commit has to know what it has undone. */
+    final void failed(SQLException failure) {
+        try {
+            if (aborted == null
+                    && statements > 1
+                    && onConnection(connection -> SqlAdvice.restartsTransaction(connection, failure))) {
+                aborted = failure;
+            }
+        } catch (SQLException broken) {
+            aborted = failure;
+        }
+    }
+
+    final void checkNotRolledBack() throws SQLException {
+        if (isRolledBack) {
+            throw new SQLException("the transaction of " + unit + " was rolled back, and the rest of the call will be"
+                    + " rolled back with it. Let the method end, and call it again");
+        }
+    }
+
+    /** Rejects a write to a data source if the unit has written to another. */
+    final void checkNoOtherWriter(TransactionSource writer, Step step) throws SQLException {
+        for (DecidingTransaction each : group) {
+            if (!each.isOf(writer) && each.mayHaveWritten()) {
+                String reason = twoWriters(each.source, writer);
+                if (step != Step.BEFORE_UPDATE) {
+                    Objects.requireNonNull(unit).setRollbackOnly(reason);
+                }
+                throw new SQLException(unit + " cannot run this statement: " + reason);
+            }
+        }
+    }
+
+    private static String twoWriters(TransactionSource first, TransactionSource second) {
+        return "it has changed another database, " + first + ", and cannot commit atomically with " + second
+                + ". Write to the second database after the transaction, or through an Outbox";
+    }
+
+    @Override
+    public final long changes() {
+        long all = 0;
+        for (DecidingTransaction each : group) {
+            all += each.updates;
+        }
+        return all;
+    }
+
+    @Override
+    public final void enterCall() {
+        for (DecidingTransaction each : group) {
+            each.calls.push(each.scopes.open());
+            try {
+                if (each.isExposed) {
+                    each.scopes.beforeQuery(false);
+                }
+            } catch (SQLException aborted) {
+                each.scopes.updated();
+            }
+        }
+    }
+
+    @Override
+    public final void rollBackQueries() {
+        for (DecidingTransaction each : group) {
+            if (!each.isRolledBack && !each.scopes.rollBack(each.calls.element())) {
+                each.updates++;
+            }
+        }
+    }
+
+    @Override
+    public final void leaveCall() {
+        group.forEach(each -> each.scopes.close(each.calls.pop()));
+    }
+
+    // ---- the commit
+
+    @Override
+    public final boolean hasRolledBack() {
+        return group.stream().anyMatch(each -> each.isRolledBack);
+    }
+
+    @Override
+    public final OuterTransaction elect(AtomicUnit of) {
+        if (hasRolledBack()) {
+            throw new RolledBackException();
+        }
+        DecidingTransaction writer = null;
+        try {
+            for (DecidingTransaction each : group) {
+                if (each.aborted != null) {
+                    throw each.aborted;
+                }
+                if (group.size() > 1 && each.mayHaveWritten()) {
+                    if (writer != null) {
+                        throw new RefusedCallException(
+                                of + " was rolled back: " + twoWriters(writer.source, each.source));
+                    }
+                    writer = each;
+                }
+            }
+        } catch (SQLException failure) {
+            throw new NotCommittedException(of, failure);
+        }
+        return writer == null ? this : writer;
+    }
+
+    /** Gets ready to decide for the other participants, of which there may be none. */
+    final void beginDeciding(AtomicUnit of, List<Participant> others) throws SQLException {
+        for (Participant each : others) {
+            if (needsSharedObjects
+                    && each instanceof LogParticipant part
+                    && !(part.log().files() instanceof ObjectFolder)) {
+                throw new RefusedCallException("A step of a shared run was rolled back: it has changed an object in "
+                        + part.log() + ", which other processes cannot reach. Keep the object in a shared store");
+            }
+        }
+        if (others.isEmpty()) {
+            // PostgreSQL answers the commit of an aborted transaction with a silent rollback. A statement fails.
+            onConnection(connection -> Sql.run(connection, "select 1"));
+        } else {
+            decision = new Decision(onConnection(source.tables()::require), of, others);
+        }
+    }
+
+    @Override
+    public final String name() {
+        return decision == null ? Deciders.PREFIX + source : decision.table().name();
+    }
+
+    @Override
+    public final void announce(AtomicUnit of, List<Participant> others) {
+        try {
+            onConnection(Objects.requireNonNull(decision)::write);
+        } catch (SQLException failure) {
+            if (SqlAdvice.isTableMissing(failure)) {
+                source.tables().clear();
+            }
+            throw new NotCommittedException(of, failure);
+        }
+    }
+
+    @Override
+    public final void decide(AtomicUnit of, List<Participant> prepared) {
+        String lost = Lease.lost();
+        if (lost != null) {
+            throw new StoreException(of + " was rolled back, because it has lost its lock: " + lost + ".", null);
+        }
+        commit(of);
+        if (decision != null && unknown == null) {
+            decision.committed();
+        }
+        dismissAll(unknown == null);
+    }
+
+    final void dismissAll(boolean commits) {
+        group.forEach(each -> each.dismiss(commits));
+    }
+
+    final boolean hasDecisionRow() {
+        return decision != null;
+    }
+
+    /**
+     * Finds out on another connection how a commit without a clear answer has ended.
+     *
+     * @return false if it has committed, or the outcome is unknown
+     */
+    final boolean hasFailed(AtomicUnit of, Exception failure) {
+        String remedy = "It has changed only rows: check whether they exist before you repeat it";
+        if (decision != null) {
+            try {
+                return !source.isKept(name(), of.id());
+            } catch (StoreException unreachable) {
+                failure.addSuppressed(unreachable);
+                remedy = "Its objects reject changes until the database reports the outcome";
+            }
+        }
+        unknown = new CommitUnknownException(
+                "The outcome of " + of + " is unknown: " + source + " did not answer the commit. " + remedy + ".",
+                failure);
+        return false;
+    }
+
+    @Override
+    public final void awaitDecision(AtomicUnit of) {
+        if (unknown != null) {
+            throw unknown;
+        }
+    }
+
+    @Override
+    public final void finished(AtomicUnit of, List<Participant> others) {
+        Objects.requireNonNull(decision).table().finished(decision);
+    }
+
+    @Override
+    public final void takeBack(AtomicUnit of) {
+        dismissAll(false);
+        if (decision != null) {
+            decision.rolledBack();
+        }
+    }
+
+    static RefusedCallException leftOpen(AtomicUnit of) {
+        return new RefusedCallException(of + " was rolled back: it has begun a transaction, and left it open."
+                + " Commit it, or begin it before the method is called");
+    }
+
+    @Override
+    public final void prepare(AtomicUnit of, Participant decides) {
+        throw new RefusedCallException("A database transaction decides, and cannot be prepared");
+    }
+
+    @Override
+    public final void finish(AtomicUnit of) {}
+
+    @Override
+    public final void doubt(AtomicUnit of) {}
+
+    @Override
+    public final String toString() {
+        return unit == null ? "the transaction" : unit.toString();
+    }
+}

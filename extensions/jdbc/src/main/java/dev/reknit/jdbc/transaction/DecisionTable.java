@@ -1,0 +1,303 @@
+package dev.reknit.jdbc.transaction;
+
+import dev.reknit.jdbc.folder.CarriedTails;
+import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.SqlAdvice;
+import dev.reknit.jdbc.sql.Table;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.atomic.Deciders;
+import dev.reknit.runtime.event.StoreCode;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The table {@code reknit_decision} of one database. A transaction inserts a row for its atomic unit, so the unit has
+ * committed exactly if the row exists. The row is deleted once all stores have recorded the outcome durably.
+ *
+ * <p>A reader must not miss a transaction that is about to commit. So it inserts an abort row with the same key: the
+ * database makes it wait for the other transaction, and rejects it if that commits. The abort row also stops a paused
+ * process that has not inserted its row yet, and stays until all sessions of that time have ended. Thread-safe.
+ */
+public final class DecisionTable {
+    /** The key of the row with the database's identity, which survives a move to another server. */
+    private static final String SELF = "database";
+
+    private static final String COLUMNS = " (id, kept, stores, method, written) values ";
+
+    /** Rows are deleted in batches of this size. */
+    private static final int BATCH = 50;
+
+    /** A session whose start this user may not see counts as old. The minute allows for a clock that was set back. */
+    private static final String SESSIONS_ENDED =
+            "not exists (select 1 from pg_stat_activity where datname = current_database()"
+                    + " and usename is not null and pid <> pg_backend_pid()"
+                    + " and coalesce(extract(epoch from backend_start) * 1000, 0) <= written + 60000)";
+
+    /** Makes the commit durable, limits how long a paused process blocks readers, and identifies the server. */
+    private static final String RETURNING =
+            " returning set_config('idle_in_transaction_session_timeout', '10000', true),"
+                    + " case when current_setting('synchronous_commit') not in ('on', 'remote_apply')"
+                    + " then set_config('synchronous_commit', 'on', true) end,"
+                    + " date_part('epoch', pg_postmaster_start_time())::text";
+
+    private final Dialect dialect;
+    private final String place;
+    private final String identity;
+    private final String name;
+
+    /** With its schema, because a transaction may switch to another. */
+    private final String table;
+
+    private final String insert;
+    private final Map<String, String> withTail = new ConcurrentHashMap<>();
+
+    /** Committed decisions whose rows still exist, oldest first. Guarded by this object, as is the next. */
+    private final Queue<Decision> finished = new ArrayDeque<>();
+
+    private @Nullable String loss;
+
+    private DecisionTable(Connection connection, String table, String identity) throws SQLException {
+        this.dialect = Dialect.of(connection);
+        this.place = Places.of(String.valueOf(connection.getMetaData().getURL()));
+        this.identity = identity;
+        this.name = Deciders.PREFIX + place + " " + identity;
+        this.table = table;
+        this.insert = "insert into " + table + COLUMNS + "(?, true, ?, ?, ?)"
+                + (dialect == Dialect.POSTGRESQL ? RETURNING : "");
+    }
+
+    /** Returns the table that a connection sees; null if it is not set up. Safe inside a transaction. */
+    static @Nullable DecisionTable find(Connection connection) throws SQLException {
+        return Table.DECISION.exists(connection) ? read(connection, visibleName(connection)) : null;
+    }
+
+    /** Returns the table with a {@link #name}, in any schema; null if it is not in this database. */
+    static @Nullable DecisionTable find(Connection connection, String name) throws SQLException {
+        DecisionTable visible = find(connection);
+        if (visible != null && visible.isNamed(name)) {
+            return visible;
+        }
+        String schemas =
+                "select table_schema from information_schema.tables where lower(table_name) = 'reknit_decision'";
+        for (String schema : Sql.run(connection, schemas)) {
+            DecisionTable other = read(connection, qualified(connection, schema));
+            if (other != null && other.isNamed(name)) {
+                return other;
+            }
+        }
+        return null;
+    }
+
+    /** Creates the table and its identity where they are missing. The connection must be in auto-commit mode. */
+    public static DecisionTable setUp(Connection connection, boolean mayCreate) throws SQLException {
+        DecisionTable found = find(connection);
+        if (found != null) {
+            return found;
+        }
+        try {
+            if (!Table.DECISION.exists(connection)) {
+                Table.DECISION.create(connection, mayCreate);
+            }
+        } catch (SQLException failure) {
+            if (!Table.DECISION.exists(connection)) { // Otherwise another session was faster.
+                throw failure;
+            }
+        }
+        try {
+            String durably = Dialect.of(connection) == Dialect.POSTGRESQL ? RETURNING : "";
+            Sql.run(
+                    connection,
+                    "insert into reknit_decision" + COLUMNS + "(?, false, 0, ?, 0)" + durably,
+                    SELF,
+                    UUID.randomUUID().toString());
+        } catch (SQLException failure) {
+            if (find(connection) == null) { // Likewise.
+                throw failure;
+            }
+        }
+        return Objects.requireNonNull(find(connection));
+    }
+
+    private static String visibleName(Connection connection) throws SQLException {
+        String schema = Dialect.of(connection) == Dialect.POSTGRESQL
+                ? "select nspname from pg_namespace n join pg_class c on relnamespace = n.oid"
+                        + " where c.oid = to_regclass('reknit_decision')"
+                : "select schema()";
+        return qualified(connection, Sql.run(connection, schema).get(0));
+    }
+
+    private static String qualified(Connection connection, String schema) throws SQLException {
+        String quote = connection.getMetaData().getIdentifierQuoteString();
+        return quote + schema.replace(quote, quote + quote) + quote + ".reknit_decision";
+    }
+
+    private static @Nullable DecisionTable read(Connection connection, String table) throws SQLException {
+        List<String> identity = Sql.run(connection, "select method from " + table + " where id = ?", SELF);
+        return identity.isEmpty() ? null : new DecisionTable(connection, table, identity.get(0));
+    }
+
+    /** Returns the name by which a store finds this table after a crash. */
+    String name() {
+        return name;
+    }
+
+    Dialect dialect() {
+        return dialect;
+    }
+
+    /** Returns the quoted name of its schema. */
+    String schema() {
+        return table.substring(0, table.lastIndexOf('.'));
+    }
+
+    boolean isNamed(String participant) {
+        return participant.endsWith(identity);
+    }
+
+    // ---- deciding
+
+    /**
+     * The answer to an insert.
+     *
+     * @param server a value that changes with each failover
+     * @param hasTail whether the tail was inserted too
+     */
+    record Inserted(String server, boolean hasTail) {}
+
+    /** Inserts the row of a unit, and in the same round trip the tail of a store's log. */
+    Inserted insert(Connection connection, UUID unit, int stores, String method, CarriedTails.@Nullable Insert tail)
+            throws SQLException {
+        Object[] row = {unit.toString(), stores, method, System.currentTimeMillis()};
+        if (tail != null) {
+            List<Object> all = new ArrayList<>(tail.parameters());
+            Collections.addAll(all, row);
+            String both = withTail.computeIfAbsent(
+                    tail.sql(), sql -> "with tail as (" + sql + ") " + insert + ", exists (table tail)");
+            return Sql.list(
+                            connection,
+                            both,
+                            found -> new Inserted(found.getString(3), found.getBoolean(4)),
+                            all.toArray())
+                    .get(0);
+        }
+        List<String> server = Sql.run(connection, insert, row);
+        if (dialect == Dialect.MYSQL) {
+            server = Sql.run(connection, "select concat_ws(' ', @@hostname, @@port, @@server_id)");
+        }
+        return new Inserted(String.join("", server), false);
+    }
+
+    /**
+     * Checks that a server has the latest transactions that other servers acknowledged. A failover to an asynchronous
+     * standby may have lost their rows, while their objects are committed.
+     *
+     * @throws SQLException from then on, if it has not
+     */
+    synchronized void verify(Connection connection, String server) throws SQLException {
+        List<String> lost = new ArrayList<>(0);
+        for (Decision each : finished) {
+            if (loss == null && !each.server().equals(server)) {
+                if (!isCommitted(connection, each.unit()) && each.isStillOwned()) {
+                    lost.add(each.method());
+                } else {
+                    each.seenOn(server);
+                }
+            }
+        }
+        if (!lost.isEmpty()) {
+            loss = place + " has lost at least " + lost.size() + " committed transactions, probably in a failover."
+                    + " Restart the application, and reconcile the rows and objects of " + new TreeSet<>(lost);
+            Environment.current()
+                    .publish(StoreCode.DATABASE_TRANSACTIONS_LOST.at(place, lost.size(), new TreeSet<>(lost)));
+        }
+        if (loss != null) {
+            throw new SQLException(loss, "40000");
+        }
+    }
+
+    /** Queues a row for deletion. */
+    synchronized void finished(Decision decision) {
+        finished.add(decision);
+    }
+
+    /** Hands each obsolete row to one transaction: two that delete the same row would block each other, or fail. */
+    synchronized List<Decision> takeObsolete() {
+        if (finished.size() < 2 * BATCH) {
+            return List.of();
+        }
+        List<Decision> settled = new ArrayList<>(BATCH);
+        for (int looked = 0; looked < 2 * BATCH && settled.size() < BATCH; looked++) {
+            Decision oldest = finished.remove();
+            (oldest.isSettled() ? settled : finished).add(oldest);
+        }
+        return settled;
+    }
+
+    /** @param mostStores spares the rows of units with more stores, which may still ask */
+    void delete(Connection connection, List<UUID> units, int mostStores) throws SQLException {
+        for (int from = 0; from < units.size(); from += BATCH) {
+            Object[] ids = units.subList(from, Math.min(units.size(), from + BATCH)).stream()
+                    .map(UUID::toString)
+                    .toArray();
+            // MySQL would scan a small table, and wait for the rows of other transactions.
+            String delete = dialect == Dialect.MYSQL
+                    ? "delete d from " + table + " d force index (primary)"
+                    : "delete from " + table;
+            Sql.run(
+                    connection,
+                    delete + " where id in (?" + ", ?".repeat(ids.length - 1) + ") and stores <= " + mostStores,
+                    ids);
+        }
+    }
+
+    // ---- recovery, in auto-commit mode
+
+    /** Returns whether a unit has committed. Waits for a transaction that has its row, and blocks one that has not. */
+    public boolean resolve(Connection connection, UUID unit) throws SQLException {
+        if (!Sql.run(connection, "select method from " + table + " where id = ?", SELF)
+                .contains(identity)) {
+            throw new SQLException("the data source no longer leads to the database of the " + name);
+        }
+        try {
+            Sql.run(
+                    connection,
+                    "insert into " + table + COLUMNS + "(?, false, 0, '', " + dialect.now() + ")",
+                    unit.toString());
+            return false;
+        } catch (SQLException failure) {
+            if (!SqlAdvice.isDuplicateKey(failure)) {
+                throw failure;
+            }
+            return isCommitted(connection, unit);
+        }
+    }
+
+    private boolean isCommitted(Connection connection, UUID unit) throws SQLException {
+        return !Sql.run(connection, "select 1 from " + table + " where id = ? and kept", unit.toString())
+                .isEmpty();
+    }
+
+    /** Deletes the abort rows that have no session left to block, if the database can tell. */
+    void sweep(Connection connection) {
+        try {
+            if (dialect == Dialect.POSTGRESQL) {
+                Sql.run(connection, "delete from " + table + " where not kept and id <> ? and " + SESSIONS_ENDED, SELF);
+            }
+        } catch (SQLException failure) {
+            // They do no harm, and the next start tries again.
+        }
+    }
+}

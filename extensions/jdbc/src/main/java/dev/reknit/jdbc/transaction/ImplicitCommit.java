@@ -1,0 +1,49 @@
+package dev.reknit.jdbc.transaction;
+
+import dev.reknit.jdbc.sql.Dialect;
+import java.util.regex.Pattern;
+
+/**
+ * Whether MariaDB, MySQL and H2 commit the open transaction to execute a text. They cannot be asked in advance, and
+ * afterwards it is too late, so this goes by keywords. It serves only to reject statements.
+ */
+enum ImplicitCommit {
+    NONE,
+    /** Commits only the changes before it. */
+    OF_EARLIER_CHANGES,
+    /** Also changes rows itself. */
+    WITH_CHANGES;
+
+    /** A comment, a quoted string or name, or the end of a statement. */
+    private static final Pattern TOKEN = Pattern.compile(
+            "(?s)/\\*.*?\\*/|(?:--|#)[^\\n]*|'(?:[^'\\\\]++|\\\\.)*+'|\"[^\"]*\"|`[^`]*`|\\$\\$.*?\\$\\$|;");
+
+    private static final Pattern COMMITS =
+            Pattern.compile("(?i)\\s*(alter|create|drop|rename|truncate|grant|revoke|comment"
+                    + "|lock|flush|optimize|repair|check|analyze(?!\\s+(select|update|delete|format))|runscript"
+                    + "|commit|start\\s+transaction|begin(?!\\s+not))\\b");
+
+    private static final Pattern TRUNCATE = Pattern.compile("(?i)\\s*truncate\\b");
+    private static final Pattern EXEMPT_IN_MYSQL =
+            Pattern.compile("(?i)\\s*(create(\\s+or\\s+replace)?|drop)\\s+(temporary|prepare)\\b");
+    private static final Pattern EXEMPT_IN_H2 =
+            Pattern.compile("(?is)\\s*(alter\\s+sequence|create\\b.*\\btemp(orary)?\\b.*\\btransactional)\\b");
+
+    /** Classifies a text, which may have several statements. */
+    static ImplicitCommit of(CharSequence sql, Dialect dialect) {
+        if (dialect == Dialect.POSTGRESQL) {
+            return NONE;
+        }
+        Pattern exempt = dialect == Dialect.H2 ? EXEMPT_IN_H2 : EXEMPT_IN_MYSQL;
+        boolean commits = false;
+        boolean changes = false;
+        String code = TOKEN.matcher(sql).replaceAll(token -> token.group().equals(";") ? ";" : " ");
+        for (String each : code.split(";", -1)) {
+            boolean isCommitting =
+                    COMMITS.matcher(each).lookingAt() && !exempt.matcher(each).lookingAt();
+            commits |= isCommitting;
+            changes |= isCommitting ? TRUNCATE.matcher(each).lookingAt() : !each.isBlank();
+        }
+        return !commits ? NONE : changes ? WITH_CHANGES : OF_EARLIER_CHANGES;
+    }
+}

@@ -1,0 +1,496 @@
+package dev.reknit.jdbc.transaction;
+
+import dev.reknit.jdbc.transaction.WatchedStatement.Step;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.lock.Lease;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.Savepoint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connection as the application sees it. Outside of atomic units it forwards to a connection of the pool. Inside one,
+ * all connections of a data source share that of the {@link JoinedTransaction}. The exception is a second transaction
+ * that the application begins during the first: it runs <em>alone</em>, on its own connection.
+ */
+public final class JoinedConnection implements InvocationHandler {
+    private static final String SPLIT = "an atomic method was called in a second transaction while the first had"
+            + " objects in it, and they cannot commit apart. Call it in the first transaction, or after that";
+
+    private final TransactionSource source;
+    private final Opener opener;
+    private final List<Runnable> atEnd = new ArrayList<>();
+    private @Nullable Connection own;
+    private @Nullable JoinedTransaction joined;
+    private @Nullable Map<Savepoint, UnitMark> savepoints;
+    private @Nullable BooleanSupplier isAfterCompletion;
+    private Mode mode = Mode.AUTO_COMMIT;
+    private Progress progress = Progress.BEGUN;
+    private UnitMark began = UnitMark.now();
+    private WriteProbe probe = WriteProbe.LATE;
+    private boolean isDeclaredReadOnly;
+    private boolean isExposed;
+    private boolean closed;
+
+    /** Who has turned auto-commit off. */
+    private enum Mode {
+        AUTO_COMMIT,
+        /** The pool; the application may not know, and never commit. */
+        POOL_DEFAULT,
+        /** The pool, and the application has checked it, as transaction managers do. */
+        CHECKED,
+        EXPLICIT
+    }
+
+    /** How far the application's transaction has come. */
+    private enum Progress {
+        ENDED,
+        BEGUN,
+        USED,
+        UPDATED
+    }
+
+    /** Opens a connection of the database. */
+    @FunctionalInterface
+    public interface Opener {
+        Connection open() throws SQLException;
+    }
+
+    private JoinedConnection(TransactionSource source, Opener opener) {
+        this.source = source;
+        this.opener = opener;
+    }
+
+    /** Takes no connection from the pool if the current unit has one already. */
+    static Connection open(TransactionSource source, Opener opener) throws SQLException {
+        JoinedConnection opened = new JoinedConnection(source, opener);
+        boolean autoCommit = DecidingTransaction.find(AtomicUnit.current(), source) instanceof JoinedTransaction
+                ? !source.beginsTransactions()
+                : source.opened(opened.own());
+        if (!autoCommit) {
+            opened.mode = Mode.POOL_DEFAULT;
+            source.begun(opened);
+        }
+        return WatchedStatement.proxy(Connection.class, opened);
+    }
+
+    @Override
+    public @Nullable Object invoke(Object self, Method method, @Nullable Object @Nullable [] given) throws Throwable {
+        Object first = given == null ? null : given[0];
+        switch (method.getName()) {
+            case "equals":
+                return self == first;
+            case "hashCode":
+                return System.identityHashCode(self);
+            case "toString":
+                return "connection of " + source;
+            case "isClosed":
+                return closed;
+            case "getAutoCommit":
+                mode = mode == Mode.POOL_DEFAULT ? Mode.CHECKED : mode;
+                return mode == Mode.AUTO_COMMIT;
+            case "setAutoCommit":
+                setAutoCommit(Boolean.TRUE.equals(first));
+                return null;
+            case "setReadOnly":
+                isDeclaredReadOnly = Boolean.TRUE.equals(first);
+                if (AtomicUnit.current() != null && (free() == null || isDeclaredReadOnly)) {
+                    return null; // A hint about a part of the unit's transaction, which must not hold for the rest.
+                }
+                break;
+            case "commit", "rollback":
+                if (first == null) {
+                    if (!isAfterCompletion()) {
+                        isAfterCompletion = source.watchCompletion();
+                    }
+                    end(method.getName().equals("commit"));
+                    return null;
+                }
+                rollingBackTo(first);
+                changingSession(true);
+                break;
+            case "setSavepoint", "releaseSavepoint":
+                changingSession(true);
+                break;
+            case "setSchema", "setCatalog":
+                changingSession(false);
+                break;
+            case "close", "abort":
+                close();
+                return null;
+            default:
+                break;
+        }
+        JoinedTransaction transaction = transaction();
+        Connection connection = transaction == null ? own() : transaction.connection();
+        Object result = WatchedStatement.forward(
+                self, connection, method, given, (step, sql) -> on(connection, step, sql), this::failed);
+        if (result instanceof Savepoint set) {
+            savepoints = savepoints == null ? new WeakHashMap<>() : savepoints;
+            savepoints.put(set, UnitMark.now());
+        }
+        return result;
+    }
+
+    // ---- statements
+
+    private void changingSession(boolean isSavepoint) throws SQLException {
+        JoinedTransaction transaction = transaction();
+        advance(Progress.USED);
+        if (transaction != null) {
+            transaction.statements++;
+            if (isSavepoint) {
+                transaction.scopes.abandonSavepoints();
+            }
+        }
+    }
+
+    private void rollingBackTo(Object savepoint) {
+        UnitMark mark = savepoints == null ? null : savepoints.get(savepoint);
+        AtomicUnit unit = AtomicUnit.current();
+        if (mark != null && unit != null && live() != null && mark.isPassedBy(unit)) {
+            unit.setRollbackOnly("its transaction was rolled back to a savepoint before an atomic method, and"
+                    + " objects have no savepoints. Give that method a transaction of its own");
+        }
+    }
+
+    private void on(Connection connection, Step step, CharSequence sql) throws SQLException {
+        JoinedTransaction transaction = transaction();
+        isExposed |= step == Step.EXPOSED;
+        if (transaction == null) {
+            if (step == Step.BEFORE_QUERY && isInTransaction() && !isUsed()) {
+                startProbe();
+            }
+            onAlone(step);
+        } else if (connection != transaction.connection()) {
+            throw new SQLException(transaction + " uses another connection than the one on which this statement was"
+                    + " prepared. Prepare it within the method");
+        } else {
+            transaction.on(step, sql);
+        }
+        advance(step.isUpdate() ? Progress.UPDATED : Progress.USED);
+    }
+
+    private void failed(SQLException failure) {
+        if (joined != null && !joined.isOver()) {
+            joined.failed(failure);
+        }
+    }
+
+    private void advance(Progress to) {
+        if (mode != Mode.AUTO_COMMIT && to.compareTo(progress) > 0) {
+            progress = to;
+        }
+    }
+
+    /** Checks a statement that the current unit has no transaction for. */
+    private void onAlone(Step step) throws SQLException {
+        AtomicUnit unit = AtomicUnit.current();
+        if (unit == null || !(unit.outer() instanceof DecidingTransaction deciding)) {
+            return;
+        }
+        DecidingTransaction same = DecidingTransaction.find(unit, source);
+        if (same instanceof JoinedTransaction) {
+            return;
+        }
+        if (same != null) {
+            throw new SQLException(
+                    "this connection was taken before the transaction of " + unit + " began. Take it within");
+        }
+        if (step.isUpdate() || (step == Step.WAS_QUERY && isInTransaction() && ask() == WriteProbe.Answer.WROTE)) {
+            deciding.checkNoOtherWriter(source, step);
+            if (isInTransaction() && deciding instanceof JoinedTransaction reader) {
+                JoinedTransaction writer = new JoinedTransaction(source, this, own());
+                reader.handOver(writer);
+                writer.on(Step.WAS_UPDATE, "");
+            }
+        }
+    }
+
+    /** Pays for a baseline only where an assumed write would cause a rollback. */
+    void startProbe() throws SQLException {
+        if (source.isOneOfSeveral() || mode == Mode.POOL_DEFAULT) {
+            probe = WriteProbe.isNeededAtStart(own()) ? source.bounded(own(), WriteProbe::atStart) : WriteProbe.LATE;
+        }
+    }
+
+    WriteProbe.Answer ask() throws SQLException {
+        return source.bounded(own(), probe::ask);
+    }
+
+    // ---- joining
+
+    private Connection own() throws SQLException {
+        Connection known = own;
+        if (known == null) {
+            known = opener.open();
+            own = known;
+            if (mode != Mode.AUTO_COMMIT) {
+                known.setAutoCommit(false);
+            }
+        }
+        return known;
+    }
+
+    /** Returns the transaction that it shares, after joining the current unit if necessary; null if it runs alone. */
+    private @Nullable JoinedTransaction transaction() throws SQLException {
+        if (closed) {
+            throw new SQLException("the connection is closed", "08003");
+        }
+        JoinedTransaction live = live();
+        AtomicUnit unit = AtomicUnit.current();
+        if (live != null && live.isOfAnotherThread()) {
+            throw new SQLException("the connection belongs to " + live + ", which is running on another thread."
+                    + " A pool has to be within the AtomicDataSource, and not around it");
+        }
+        if (live != null || unit == null) {
+            return live;
+        }
+        DecidingTransaction found = DecidingTransaction.find(unit, source);
+        if (found == null && canEndWith(unit)) {
+            JoinedTransaction begun = new JoinedTransaction(source, this, own());
+            begun.join(unit);
+            begun.admit(this);
+            joined = begun;
+            begun.start();
+        } else if (found instanceof JoinedTransaction shared && !shared.isOver() && !isUsed() && shared.admit(this)) {
+            joined = shared;
+            atEnd.forEach(shared::atEnd);
+            atEnd.clear();
+        }
+        return joined;
+    }
+
+    /** Returns false for a transaction in a second database that somebody outside of the atomic method will end. */
+    private boolean canEndWith(AtomicUnit unit) {
+        if (unit.outer() == null || mode == Mode.AUTO_COMMIT) {
+            return unit.isCalling();
+        }
+        return unit.outer() instanceof JoinedTransaction first
+                && (first.pending == null || (began.unit() == unit && began.isInCall()));
+    }
+
+    private @Nullable JoinedTransaction live() {
+        if (joined != null && joined.isOver()) {
+            if (joined.connection() != own) {
+                progress = Progress.ENDED;
+            }
+            joined = null;
+        }
+        return joined;
+    }
+
+    private boolean isAfterCompletion() {
+        return isAfterCompletion != null && isAfterCompletion.getAsBoolean();
+    }
+
+    /**
+     * Returns the application's transaction, for the unit of an atomic method that is called inside it. Returns null in
+     * Spring's callbacks after a transaction: they still get its connection, but nobody will commit that.
+     */
+    @Nullable
+    JoinedTransaction begunTransaction() throws SQLException {
+        JoinedTransaction begun = live();
+        if (begun == null && isAfterCompletion()) {
+            if (isUsed()) {
+                endAlone(true); // A failure of the method must not undo the callback's earlier statements.
+            }
+            mode = Mode.POOL_DEFAULT;
+            return null;
+        }
+        if (begun == null) {
+            begun = new JoinedTransaction(source, this, own());
+            begun.start();
+        }
+        return begun;
+    }
+
+    void joins(JoinedTransaction transaction) {
+        joined = transaction;
+        advance(Progress.BEGUN);
+    }
+
+    /** Returns its own connection, unless it has none or a running unit has borrowed it. */
+    private @Nullable Connection free() {
+        JoinedTransaction transaction = live();
+        return transaction != null && transaction.connection() == own ? null : own;
+    }
+
+    /** Takes its connection back from a unit that has ended. */
+    void returned(Connection connection) throws SQLException {
+        ended();
+        if (closed) {
+            connection.close();
+        } else {
+            connection.setAutoCommit(mode == Mode.AUTO_COMMIT);
+        }
+    }
+
+    // ---- transaction boundaries
+
+    private void setAutoCommit(boolean on) throws SQLException {
+        boolean changes = on != (mode == Mode.AUTO_COMMIT);
+        JoinedTransaction transaction = live();
+        if (changes && on && (transaction == null ? isUsed() : !transaction.isRolledBack)) {
+            end(true);
+        }
+        mode = on ? Mode.AUTO_COMMIT : Mode.EXPLICIT;
+        if (changes) {
+            if (on) {
+                source.ended(this);
+            } else {
+                source.begun(this);
+            }
+            Connection free = free();
+            if (free != null) {
+                free.setAutoCommit(on);
+            }
+            ended();
+        }
+        advance(Progress.BEGUN);
+        if (transaction != null && !transaction.isOver()) {
+            transaction.admit(this);
+        } else if (!on && began.isInCall()) {
+            JoinedTransaction unused = transaction();
+        }
+    }
+
+    private void end(boolean commits) throws SQLException {
+        JoinedTransaction transaction = transaction();
+        if (transaction == null) {
+            endAlone(commits);
+        } else if (commits) {
+            transaction.commit(this);
+        } else {
+            transaction.rollBack(this);
+        }
+        progress = Progress.ENDED;
+    }
+
+    private void endAlone(boolean commits) throws SQLException {
+        try {
+            String refusal = isSplit(commits) ? SPLIT : Lease.lost();
+            if (commits && refusal == null) {
+                own().commit();
+                return;
+            }
+            own().rollback();
+            if (commits) {
+                throw new SQLTransactionRollbackException("the transaction was rolled back: " + refusal, "40000");
+            }
+        } finally {
+            ended();
+        }
+    }
+
+    /** Dooms the current unit if it has objects of this transaction, and their outcomes could differ. */
+    private boolean isSplit(boolean commits) {
+        AtomicUnit unit = AtomicUnit.current();
+        if (unit == null || unit != began.unit() || !isInTransaction() || !began.isPassedBy(unit)) {
+            return false;
+        }
+        boolean is = !commits || mayHaveWritten();
+        if (is) {
+            unit.setRollbackOnly(SPLIT);
+        }
+        return is;
+    }
+
+    private boolean mayHaveWritten() {
+        try {
+            return hasUpdated() || (isUsed() && ask() != WriteProbe.Answer.ONLY_READ);
+        } catch (SQLException aborted) {
+            return true;
+        }
+    }
+
+    private void close() throws SQLException {
+        if (closed) {
+            return;
+        }
+        JoinedTransaction transaction = live();
+        AtomicUnit unit = AtomicUnit.current();
+        try {
+            if (transaction != null) {
+                transaction.closing(this);
+            } else if (!isSplit(true) && unit != null && unit.isCalling() && !isExplicit() && mayHaveWritten()) {
+                unit.failCall(JoinedTransaction.NOT_COMMITTED);
+            }
+        } finally {
+            closed = true;
+            source.ended(this);
+            Connection free = free();
+            try {
+                if (free != null) {
+                    free.close();
+                }
+            } finally {
+                ended();
+            }
+        }
+    }
+
+    private void ended() {
+        progress = Progress.ENDED;
+        began = UnitMark.now();
+        while (live() == null && !atEnd.isEmpty()) {
+            atEnd.remove(0).run();
+        }
+    }
+
+    /**
+     * As {@link dev.reknit.runtime.lock.TransactionWatch}. A transaction counts before its first statement, because a
+     * mapper writes at the commit. A connection that is idle after a commit does not: the next may never come.
+     */
+    boolean atEnd(Runnable task) {
+        return isInTransaction() && isActive() && live() == null && atEnd.add(task);
+    }
+
+    /** Runs a task when the unit that has borrowed its connection ends. */
+    void atReturn(Runnable task) {
+        atEnd.add(task);
+    }
+
+    // ---- state
+
+    boolean isInTransaction() {
+        return mode != Mode.AUTO_COMMIT && !closed;
+    }
+
+    /** Returns whether the application knows that auto-commit is off. */
+    boolean isManaged() {
+        return isInTransaction() && mode != Mode.POOL_DEFAULT;
+    }
+
+    boolean isExplicit() {
+        return mode == Mode.EXPLICIT && !closed;
+    }
+
+    boolean isActive() {
+        return progress != Progress.ENDED;
+    }
+
+    boolean isUsed() {
+        return progress.compareTo(Progress.USED) >= 0;
+    }
+
+    boolean hasUpdated() {
+        return progress == Progress.UPDATED;
+    }
+
+    boolean isDeclaredReadOnly() {
+        return isDeclaredReadOnly;
+    }
+
+    boolean isExposed() {
+        return isExposed;
+    }
+}

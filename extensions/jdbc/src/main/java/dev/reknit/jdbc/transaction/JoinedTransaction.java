@@ -1,0 +1,336 @@
+package dev.reknit.jdbc.transaction;
+
+import dev.reknit.jdbc.connection.Connections;
+import dev.reknit.jdbc.connection.NetworkDeadline;
+import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.Participant;
+import dev.reknit.runtime.atomic.PendingUnit;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction that its connection commits, as with plain JDBC, Spring and Hibernate.
+ *
+ * <p>If the application began it before the first atomic method, it ends the unit. Otherwise it belongs to the atomic
+ * method, and a commit by the application takes effect when that returns. For the thread of the unit.
+ */
+public final class JoinedTransaction extends DecidingTransaction {
+    static final String NOT_COMMITTED =
+            "a connection was closed with uncommitted changes. Call commit() or rollback() before close()";
+
+    private final JoinedConnection owner;
+    private final Connection connection;
+    private final Thread thread = Thread.currentThread();
+
+    /** The connection on which the application has begun a transaction, if any. */
+    private @Nullable JoinedConnection user;
+
+    /** The user's transaction, if it is inside the atomic method and declared read-only. */
+    private QueryScopes.@Nullable Scope readOnly;
+
+    /** The counts at the application's last commit, or at the start of its transaction. */
+    private long committedUpdates;
+
+    private long committedStatements = -1;
+
+    /** Whether the application has committed inside an atomic method that is still running. */
+    private boolean isToCommit;
+
+    private boolean over;
+
+    JoinedTransaction(TransactionSource source, JoinedConnection owner, Connection connection) throws SQLException {
+        super(source);
+        this.owner = owner;
+        this.connection = connection;
+        this.isExposed = owner.isExposed();
+        this.statements = owner.isUsed() || isExposed ? 1 : 0;
+        this.updates = owner.hasUpdated() ? 1 : 0;
+        connection.setAutoCommit(false);
+    }
+
+    /** Does the work that is possible only before the first statement. */
+    void start() throws SQLException {
+        if (statements == 0) {
+            source.tables().prepare(connection);
+            owner.startProbe();
+        }
+    }
+
+    /** Returns the connection as the application sees it, which tracks its statements. */
+    public Connection applicationView() {
+        return WatchedStatement.proxy(Connection.class, owner);
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    @Override
+    public <T> T onConnection(Sql.Work<T> work) throws SQLException {
+        return source.bounded(connection, work);
+    }
+
+    @Override
+    Dialect dialect() throws SQLException {
+        return Dialect.of(connection);
+    }
+
+    @Override
+    boolean mayHaveWritten() throws SQLException {
+        return updates > 0 || (statements > 0 && owner.ask() != WriteProbe.Answer.ONLY_READ);
+    }
+
+    void atEnd(Runnable task) {
+        owner.atReturn(task);
+    }
+
+    boolean isOver() {
+        return over || unit == null;
+    }
+
+    /** Returns whether it belongs to an atomic method of another thread. */
+    boolean isOfAnotherThread() {
+        return pending == null && thread != Thread.currentThread();
+    }
+
+    /** Lets a connection share this transaction, unless the application has begun a second one on it. */
+    boolean admit(JoinedConnection other) {
+        if (!other.isInTransaction() || other == user) {
+            return true;
+        }
+        if (user != null && user.isInTransaction() && (pending != null || user.isManaged())) {
+            return pending == null && !other.isManaged();
+        }
+        closeReadOnly();
+        user = other;
+        committedUpdates = updates;
+        committedStatements = -1;
+        readOnly = other.isDeclaredReadOnly() ? scopes.open() : null;
+        return true;
+    }
+
+    private void closeReadOnly() {
+        if (readOnly != null) {
+            scopes.close(readOnly);
+            readOnly = null;
+        }
+    }
+
+    /** Lets the first transaction that writes end the unit. This one has only read, and continues by itself. */
+    void handOver(JoinedTransaction writer) {
+        PendingUnit ending = Objects.requireNonNull(pending);
+        writer.join(ending.unit());
+        writer.attach(ending);
+        writer.isRolledBack = isRolledBack;
+        ending.unit().replaceOuter(writer);
+        leaveGroup();
+        if (isToCommit || isRolledBack) {
+            dismiss(!isRolledBack);
+        }
+        over = true;
+    }
+
+    // ---- calls of the application
+
+    void commit(JoinedConnection by) throws SQLException {
+        if (!isOfMethod()) {
+            end(by, true);
+            return;
+        }
+        checkNotRolledBack();
+        closeReadOnly();
+        committedUpdates = updates;
+        committedStatements = statements;
+        isToCommit |= by == user;
+    }
+
+    void rollBack(JoinedConnection by) throws SQLException {
+        if (!isOfMethod()) {
+            end(by, false);
+        } else if (by == user && readOnly != null && scopes.rollBack(readOnly)) {
+            commit(by);
+        } else if (!isRolledBack && (by.isActive() || statements != committedStatements)) {
+            // The condition spares a rollback right after a commit, as in a finally block: its transaction is empty.
+            isRolledBack = true;
+            scopes.abandonSavepoints();
+            try {
+                complete(false);
+            } catch (SQLException refused) {
+                throw new SQLException(
+                        "the rollback of " + unit + " failed: " + refused.getMessage()
+                                + ". If Jakarta's manager owns the transaction, begin it with JakartaTransactions",
+                        refused.getSQLState(),
+                        refused);
+            }
+        }
+    }
+
+    /** Closing is no rollback: a pool with auto-commit off hands out connections that nobody commits. */
+    void closing(JoinedConnection by) throws SQLException {
+        if (by != user || !by.isInTransaction() || isRolledBack) {
+            return;
+        }
+        if (isOfMethod()) {
+            if (updates > committedUpdates && (by.isExplicit() || pending != null)) {
+                Objects.requireNonNull(unit).setRollbackOnly(NOT_COMMITTED);
+            }
+            commit(by);
+            return;
+        }
+        boolean onlyRead = false;
+        try {
+            onlyRead = !mayHaveWritten();
+        } finally {
+            end(by, onlyRead);
+        }
+        if (!onlyRead && (updates == 0 || !by.isExplicit())) {
+            throw new SQLException(unit + " was rolled back: " + NOT_COMMITTED, "25001");
+        }
+    }
+
+    private boolean isOfMethod() {
+        return pending == null || pending.unit().isCalling();
+    }
+
+    private void end(JoinedConnection by, boolean commits) throws SQLException {
+        PendingUnit ending = Objects.requireNonNull(pending);
+        if (by != user) {
+            if (!commits) {
+                ending.unit().setRollbackOnly("another connection that shares its transaction has called rollback()");
+            }
+            return;
+        }
+        if (!ending.isFree()) {
+            throw new SQLException(
+                    thread == Thread.currentThread()
+                            ? "the transaction has durable objects in it, and cannot end inside a checkpointed method."
+                                    + " End it after that has returned"
+                            : "the transaction has durable objects in it, and only the thread that has changed them"
+                                    + " can end it: " + thread);
+        }
+        try {
+            if (commits) {
+                ending.commit();
+            } else {
+                ending.takeBack();
+            }
+        } catch (NotCommittedException failure) {
+            throw failure.reason();
+        } catch (RuntimeException failure) {
+            String state = failure instanceof CommitUnknownException ? "08007" : null;
+            throw new SQLException(failure.getMessage(), state, failure);
+        }
+    }
+
+    // ---- calls of the unit
+
+    @Override
+    public void attach(PendingUnit to) {
+        super.attach(to);
+        user = owner;
+        owner.joins(this);
+    }
+
+    @Override
+    public void returned() {
+        PendingUnit ending = pending;
+        if (ending != null && isRolledBack) {
+            ending.takeBack();
+        } else if (ending != null && isToCommit) {
+            ending.commit();
+        }
+    }
+
+    @Override
+    public boolean begin(AtomicUnit of, List<Participant> others) {
+        if (pending == null && updates > committedUpdates && user != null && user.isExplicit()) {
+            throw leftOpen(of);
+        }
+        try {
+            if (mayHaveWritten()) {
+                beginDeciding(of, others);
+                limitIdleTime("@reknit_wait_timeout = @@session.wait_timeout, session wait_timeout = 10");
+                return true;
+            }
+            complete(true);
+            giveBack();
+            dismissAll(true);
+            return false;
+        } catch (SQLException failure) {
+            throw new NotCommittedException(of, failure);
+        }
+    }
+
+    @Override
+    void commit(AtomicUnit of) {
+        try {
+            complete(true);
+        } catch (SQLException failure) {
+            if (isRefused(of, failure)) {
+                throw new NotCommittedException(of, failure);
+            }
+        }
+        giveBack();
+    }
+
+    /** Trusts a refusal only if it is the answer of a session that is still alive. */
+    private boolean isRefused(AtomicUnit of, SQLException failure) {
+        try {
+            complete(false);
+            if (!CommitUnknownException.isUnanswered(failure)) {
+                return true;
+            }
+        } catch (SQLException broken) {
+            // Another session has to ask.
+        }
+        Connections.drop(connection); // The pool may have no other.
+        return hasFailed(of, failure);
+    }
+
+    private void complete(boolean commits) throws SQLException {
+        try (NetworkDeadline deadline = source.deadline(connection)) {
+            if (commits) {
+                connection.commit();
+            } else {
+                connection.rollback();
+            }
+        }
+    }
+
+    @Override
+    void dismiss(boolean commits) {
+        if (!over) {
+            try {
+                complete(commits);
+            } catch (SQLException broken) {
+                Connections.drop(connection); // Restoring auto-commit could commit it.
+            }
+            giveBack();
+        }
+    }
+
+    private void giveBack() {
+        over = true;
+        try {
+            try {
+                limitIdleTime("session wait_timeout = @reknit_wait_timeout");
+            } finally {
+                owner.returned(connection);
+            }
+        } catch (SQLException broken) {
+            // The next use of the connection reports it.
+        }
+    }
+
+    /** Recovery waits for the decision row, so MySQL must not keep the session of a lost client for hours. */
+    private void limitIdleTime(String assignments) throws SQLException {
+        if (hasDecisionRow() && Dialect.of(connection) == Dialect.MYSQL) {
+            onConnection(own -> Sql.run(own, "set " + assignments));
+        }
+    }
+}

@@ -1,0 +1,261 @@
+package dev.reknit.jdbc.transaction;
+
+import dev.reknit.jdbc.connection.Connections;
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.connection.HikariOverflow;
+import dev.reknit.jdbc.connection.NetworkDeadline;
+import dev.reknit.jdbc.sql.JdbcSettings;
+import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.atomic.Decider;
+import dev.reknit.runtime.atomic.Deciders;
+import dev.reknit.runtime.atomic.OuterTransaction;
+import dev.reknit.runtime.lock.LeaseRegistry;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.time.Clock;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state behind one {@code AtomicDataSource}: its pool, its decision tables, and the transactions that threads have
+ * begun on it. Thread-safe.
+ */
+public final class TransactionSource {
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final DataSource facade;
+    private final DataSource target;
+    private final Environment environment;
+    private final DecisionTables tables;
+    private final Deciders deciders;
+    private final Registry registry;
+    private final int commitTimeoutMillis;
+    private final Map<String, Decisions> searched = new ConcurrentHashMap<>();
+    private final @Nullable SpringConnections spring = SpringConnections.find();
+
+    /** Connections on which a thread has begun a transaction by itself, the latest first. */
+    private final ThreadLocal<Deque<JoinedConnection>> begun = ThreadLocal.withInitial(ArrayDeque::new);
+
+    /** Whether connections come with auto-commit off. */
+    private volatile boolean beginsTransactions;
+
+    private volatile @Nullable Coordinator coordinator;
+
+    /** @param facade the data source as the application knows it */
+    public TransactionSource(DataSource facade, DataSource target, Environment environment) {
+        JdbcSettings settings =
+                JdbcSettings.of(environment, Thread.currentThread().getContextClassLoader());
+        this.facade = facade;
+        this.target = target;
+        this.environment = environment;
+        this.deciders = Deciders.of(environment);
+        this.registry = Registry.of(environment);
+        this.commitTimeoutMillis = settings.commitTimeoutMillis();
+        this.tables = new DecisionTables(this, settings.createsTables());
+    }
+
+    /** The sources of one environment, the latest first. */
+    private record Registry(List<TransactionSource> sources) {
+        static Registry of(Environment environment) {
+            return environment.part(Registry.class, unused -> new Registry(new CopyOnWriteArrayList<>()));
+        }
+    }
+
+    /** Returns the sources of an environment whose pools are open, the latest first. */
+    public static List<TransactionSource> all(Environment environment) {
+        return List.copyOf(Registry.of(environment).sources());
+    }
+
+    /** Makes its transactions known to atomic calls, locks and workflows. */
+    public void register() {
+        deciders.add(new Transactions());
+        LeaseRegistry.of(environment).watch(this::atEnd);
+        registry.sources().add(0, this);
+    }
+
+    /** Removes it from {@link #all}, because its pool closes. */
+    public void retire() {
+        registry.sources().remove(this);
+    }
+
+    public boolean belongsTo(Environment other) {
+        return deciders == Deciders.of(other);
+    }
+
+    private boolean atEnd(Runnable task) {
+        Coordinator manager = coordinator;
+        return (manager != null && manager.atEnd(task)) || begun.get().stream().anyMatch(each -> each.atEnd(task));
+    }
+
+    /** The runtime's view. */
+    private final class Transactions implements Deciders.Source {
+        @Override
+        public @Nullable OuterTransaction current() {
+            Coordinator manager = coordinator;
+            OuterTransaction managed = manager == null ? null : manager.current();
+            if (managed != null) {
+                return managed;
+            }
+            Deque<JoinedConnection> own = begun.get();
+            if (own.isEmpty() && spring != null) {
+                spring.take(facade);
+            }
+            while (!own.isEmpty() && !own.peek().isInTransaction()) {
+                own.pop(); // Another thread has closed it.
+            }
+            JoinedConnection latest = own.peek();
+            try {
+                return latest == null ? null : latest.begunTransaction();
+            } catch (SQLException broken) {
+                throw new StoreException(
+                        "An atomic method was not called, because it cannot join the surrounding transaction: "
+                                + broken.getMessage() + ". If the connection is broken, close it and begin again.",
+                        broken);
+            }
+        }
+
+        @Override
+        public @Nullable Decider find(String name) {
+            Decisions found = searched.get(name);
+            if (found == null) {
+                found = Decisions.search(target, name, commitTimeoutMillis);
+                if (found != null) {
+                    searched.put(name, found);
+                }
+            }
+            return found;
+        }
+    }
+
+    /** Asks on another connection whether a unit has committed. */
+    boolean isKept(String database, UUID unit) {
+        Clock clock = Environment.current().clock();
+        long deadline = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(commitTimeoutMillis);
+        while (true) {
+            try {
+                return Objects.requireNonNull(deciders.find(database)).isKept(unit);
+            } catch (StoreException unreachable) {
+                if (deadline - clock.nanoTime() <= PAUSE_NANOS) {
+                    throw unreachable;
+                }
+                try {
+                    clock.sleep(PAUSE_NANOS);
+                } catch (InterruptedException stop) {
+                    Thread.currentThread().interrupt();
+                    throw unreachable;
+                }
+            }
+        }
+    }
+
+    /** As {@link SpringConnections#watchCompletion}. */
+    @Nullable
+    BooleanSupplier watchCompletion() {
+        return spring == null ? null : spring.watchCompletion();
+    }
+
+    boolean isOneOfSeveral() {
+        return deciders.size() > 1;
+    }
+
+    NetworkDeadline deadline(Connection connection) {
+        return NetworkDeadline.on(connection, commitTimeoutMillis);
+    }
+
+    <T> T bounded(Connection connection, Sql.Work<T> work) throws SQLException {
+        try (NetworkDeadline deadline = deadline(connection)) {
+            return work.run(connection);
+        }
+    }
+
+    /** Runs work on a second connection, outside of the transaction of this thread. */
+    public <T> T outside(Sql.Work<T> work) throws SQLException {
+        Coordinator manager = coordinator;
+        if (manager != null) {
+            return manager.outside(work);
+        }
+        if (HikariOverflow.supports(target)) { // It has no tenants, and this works even if it is exhausted.
+            try (Database database = Decisions.borrow(target, commitTimeoutMillis)) {
+                return database.execute((connection, again) -> work.run(connection));
+            } catch (IOException failure) {
+                throw new SQLException(failure.getMessage(), failure);
+            }
+        }
+        try (Connection connection = target.getConnection()) {
+            return work.run(connection);
+        }
+    }
+
+    public synchronized void coordinatedBy(Coordinator manager) {
+        if (coordinator != null) {
+            throw new IllegalStateException(
+                    this + " has a transaction manager already. Create its JakartaTransactions once");
+        }
+        coordinator = manager;
+    }
+
+    public DataSource target() {
+        return target;
+    }
+
+    public DecisionTables tables() {
+        return tables;
+    }
+
+    boolean beginsTransactions() {
+        return beginsTransactions;
+    }
+
+    /** Inspects a new connection of the pool, and returns its auto-commit mode. Closes it if that fails. */
+    boolean opened(Connection connection) throws SQLException {
+        try {
+            boolean autoCommit = connection.getAutoCommit();
+            beginsTransactions = !autoCommit;
+            tables.prepareIfWanted(connection);
+            return autoCommit;
+        } catch (SQLException broken) {
+            Connections.drop(connection);
+            throw broken;
+        }
+    }
+
+    /** This thread has begun a transaction. */
+    void begun(JoinedConnection by) {
+        begun.get().push(by);
+    }
+
+    /** It has ended it, and will not begin another one. */
+    void ended(JoinedConnection by) {
+        begun.get().remove(by);
+    }
+
+    /** Returns a connection as the application gets it. */
+    public Connection getConnection() throws SQLException {
+        return open(target::getConnection);
+    }
+
+    public Connection open(JoinedConnection.Opener opener) throws SQLException {
+        Coordinator manager = coordinator;
+        Connection managed = manager == null ? null : manager.connection(opener);
+        return managed != null ? managed : JoinedConnection.open(this, opener);
+    }
+
+    @Override
+    public String toString() {
+        return "AtomicDataSource[" + Places.of(target.toString()) + "]";
+    }
+}

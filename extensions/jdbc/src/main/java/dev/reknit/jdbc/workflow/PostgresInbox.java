@@ -1,0 +1,170 @@
+package dev.reknit.jdbc.workflow;
+
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.Table;
+import dev.reknit.workflow.Delivery;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.StoredRun;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of {@code reknit_message}, a table that is created when it is first needed. Thread-safe.
+ *
+ * <p>A sender only inserts, so its transaction locks no run. Every process looks for fresh messages, and wakes their
+ * runs. A message stays fresh while its run is RUNNING, because that execution may have read the table before the
+ * commit. Any later execution sees it.
+ */
+final class PostgresInbox implements RunStore.Inbox {
+    private static final int WAKE_BATCH = 500;
+    private static final long TABLE_CHECK_MILLIS = 2000;
+    private static final long RECHECK_MILLIS = TimeUnit.HOURS.toMillis(1);
+    private static final String ITS_RUN = "(r.name, r.key, r.store) = (m.name, m.key, m.store)";
+
+    private final PostgresRunStore runs;
+    private final Database database;
+    private final UUID store;
+    private final StepRows payloads;
+    private final RunTransactions transactions;
+    private volatile boolean exists;
+    private volatile long nextTableCheck;
+
+    PostgresInbox(
+            PostgresRunStore runs, Database database, UUID store, StepRows payloads, RunTransactions transactions) {
+        this.runs = runs;
+        this.database = database;
+        this.store = store;
+        this.payloads = payloads;
+        this.transactions = transactions;
+    }
+
+    /** Returns whether any process has created the table. */
+    boolean exists() {
+        if (!exists && runs.call("find the messages", (connection, again) -> Table.MESSAGE.exists(connection))) {
+            exists = true;
+        }
+        return exists;
+    }
+
+    private void createTable() {
+        if (!exists) {
+            runs.call("store messages", (connection, again) -> {
+                database.require(connection, Table.MESSAGE);
+                return true;
+            });
+            exists = true;
+        }
+    }
+
+    @Override
+    public Delivery send(Message message) {
+        PostgresRunStore.checkKey(message.name(), message.key());
+        createTable();
+        StepRows.Sealed payload = payloads.seal(message.name(), message.id(), StepRows.MESSAGE, message.payload());
+        return transactions.isActive()
+                ? transactions.join(false, connection -> insert(connection, message, payload, false))
+                : runs.call("send a message", (connection, again) -> insert(connection, message, payload, again));
+    }
+
+    /** After a lost answer, a row with the same time and payload is this message itself. */
+    private Delivery insert(Connection connection, Message message, StepRows.Sealed payload, boolean again)
+            throws SQLException {
+        String sql = "with m as (insert into reknit_message select ?, ?, ?, ?, ?, ?, ?, true, ?, ? where true"
+                + PostgresRunStore.DURABLY + " on conflict do nothing returning id)"
+                + " select exists (select from m), exists (select from reknit_run"
+                + " where store = ? and name = ? and key = ? and " + PostgresRunStore.ENDED + ")";
+        boolean[] result = Objects.requireNonNull(Sql.first(
+                connection,
+                sql,
+                row -> new boolean[] {row.getBoolean(1), row.getBoolean(2)},
+                store,
+                message.id(),
+                message.name(),
+                message.key(),
+                message.topic(),
+                message.sent(),
+                message.expires(),
+                payload.keyId(),
+                payload.bytes(),
+                store,
+                message.name(),
+                message.key()));
+        String own = "select count(*) from reknit_message where store = ? and id = ? and sent = ? and payload = ?";
+        if (result[0]
+                || (again && Sql.number(connection, own, store, message.id(), message.sent(), payload.bytes()) > 0)) {
+            return result[1] ? Delivery.RUN_ENDED : Delivery.ACCEPTED;
+        }
+        return Delivery.DUPLICATE;
+    }
+
+    @Override
+    public @Nullable Message next(StoredRun run, String topic, long sentBy, Set<UUID> received) {
+        createTable();
+        String sql = "select id, sent, expires, key_id, payload from reknit_message where name = ? and key = ?"
+                + " and store = ? and topic = ? and sent <= ? and id not in (select unnest(?)::uuid) order by number limit 1";
+        Object[] parameters = {
+            run.name(),
+            run.key(),
+            store,
+            topic,
+            sentBy,
+            received.stream().map(UUID::toString).toArray(String[]::new)
+        };
+        Sql.RowMapper<Message> message = row -> {
+            UUID id = row.getObject(1, UUID.class);
+            StepRows.Sealed sealed = new StepRows.Sealed(row.getString(4), row.getBytes(5));
+            byte[] payload = payloads.open(run.name(), id, StepRows.MESSAGE, sealed);
+            return new Message(id, run.name(), run.key(), topic, row.getLong(2), row.getLong(3), payload);
+        };
+        return runs
+                .call("read a message", (connection, again) -> Sql.list(connection, sql, message, parameters))
+                .stream()
+                .findFirst()
+                .orElse(null);
+    }
+
+    @Override
+    public boolean wakeReceivers() {
+        if (!exists && runs.now() >= nextTableCheck) {
+            nextTableCheck = runs.now() + TABLE_CHECK_MILLIS;
+            exists();
+        }
+        if (!exists) {
+            return false;
+        }
+        String sql = "with f as materialized (select m.id, case when r.reason = ? || m.topic then r.id end as run"
+                + " from reknit_message m left join lateral (select id, state, reason from reknit_run r where "
+                + ITS_RUN
+                + " limit 1) r on true where m.store = ? and m.fresh and r.state is distinct from 'RUNNING'"
+                + " limit " + WAKE_BATCH + " for update of m skip locked),"
+                + " w as (update reknit_run set due = least(due, " + database.now() + ")"
+                + " where id = any (array(select run from f)) and state = 'WAITING' and starts_with(reason, ?))"
+                + " update reknit_message set fresh = false where store = ? and id = any (array(select id from f))";
+        return runs.call(
+                "deliver messages",
+                (connection, again) ->
+                        Sql.update(connection, sql, StoredRun.RECEIVING, store, StoredRun.RECEIVING, store) > 0);
+    }
+
+    @Override
+    public int purge(int limit) {
+        String sql = "with e as materialized (select id, exists (select from reknit_run r where " + ITS_RUN
+                + ") as needed from reknit_message m where store = ? and expires <= ? limit ? for update skip locked),"
+                + " k as (update reknit_message set expires = ? where store = ?"
+                + " and id = any (array(select id from e where needed))),"
+                + " d as (delete from reknit_message where store = ?"
+                + " and id = any (array(select id from e where not needed))) select count(*) from e";
+        long now = runs.now();
+        return !exists
+                ? 0
+                : runs.call("delete messages", (connection, again) ->
+                        (int) Sql.number(connection, sql, store, now, limit, now + RECHECK_MILLIS, store, store));
+    }
+}

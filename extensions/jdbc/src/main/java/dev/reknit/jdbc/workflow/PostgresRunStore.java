@@ -1,0 +1,458 @@
+package dev.reknit.jdbc.workflow;
+
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.lease.Leases;
+import dev.reknit.jdbc.lease.ProcessLease;
+import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.FencedException;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRun;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The runs of a shared store. A run names the {@link ProcessLease} of its owner, and may be claimed once that expires.
+ * A claim raises the epoch, and each write of an owner checks it under the row's lock, so safety needs no clock.
+ *
+ * <p>Each write is one statement: one round trip, and no lock that a paused process could keep. A claim whose answer is
+ * lost would leave runs with an owner that does not know them, so it marks them with a ticket, by which later claims
+ * find them again. Thread-safe.
+ */
+public final class PostgresRunStore implements RunStore {
+    static final String COLUMNS = "name, key, id, version, state, created, due, keep, epoch, claims, cancelled, reason";
+    private static final String ACTIVE = "state in ('RUNNING', 'WAITING', 'UNDOING')";
+    private static final String UNSUSPECTED = "claims < " + StoredRun.SUSPECT_CLAIMS;
+    static final String ENDED = "state in ('DONE', 'FAILED', 'CANCELLED')";
+
+    /** Unlike {@link Dialect#locking}, it puts no time limit on a transaction of the application. */
+    static final String DURABLY = " and case current_setting('synchronous_commit') when 'remote_apply' then ''"
+            + " else set_config('synchronous_commit', 'on', true) end is not null";
+
+    private static final String OWNED =
+            " where id = ? and epoch = ? and owner <> '' and " + Dialect.POSTGRESQL.locking() + " is not null";
+
+    /** The number of successful polls during which an unanswered statement may still arrive. */
+    private static final int TICKET_POLLS = 100_000;
+
+    private final Database database;
+    private final UUID store;
+    private final @Nullable ProcessLease lease;
+    private final StepRows steps;
+    private final RunTransactions transactions;
+    private final PostgresInbox inbox;
+    private final PostgresRunIndex index;
+    private final AtomicLong tickets = new AtomicLong();
+    private final AtomicLong polls = new AtomicLong();
+
+    /** The tickets of unanswered statements, each with the number of polls before it. */
+    private final Map<Long, Long> unanswered = new ConcurrentHashMap<>();
+
+    private volatile long clockOffsetMillis;
+
+    /** Opens the runs. Without a lease, they can be inspected and operated but not owned. */
+    public PostgresRunStore(Database database, UUID store, @Nullable ProcessLease lease, @Nullable KeyProvider keys)
+            throws IOException {
+        this.clockOffsetMillis = database.execute((connection, again) -> clockOffset(database, connection));
+        this.database = database.retain();
+        this.store = store;
+        this.lease = lease;
+        this.steps = new StepRows(keys);
+        this.transactions = new RunTransactions(database, store);
+        this.inbox = new PostgresInbox(this, database, store, steps, transactions);
+        this.index = new PostgresRunIndex(this, database, store, steps, lease);
+    }
+
+    private static long clockOffset(Database database, Connection connection) throws SQLException {
+        return Sql.number(connection, "select " + database.now()) - localMillis(database);
+    }
+
+    private static long localMillis(Database database) {
+        return TimeUnit.NANOSECONDS.toMillis(database.environment().clock().nanoTime());
+    }
+
+    @Override
+    public long now() {
+        return localMillis(database) + clockOffsetMillis;
+    }
+
+    @Override
+    public StoredRun begin(StoredRun run, StoredRecord start) {
+        checkKey(run.name(), run.key());
+        boolean owned = run.state() == RunState.RUNNING;
+        long ticket = tickets.incrementAndGet();
+        String sql = "with r as (insert into reknit_run select id, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, false, '', ?, ?"
+                + " from reknit_run_store where id = ?" + DURABLY + " on conflict do nothing returning id) "
+                + StepRows.INSERT;
+        Object[] parameters = steps.parameters(
+                run,
+                start,
+                run.name(),
+                run.key(),
+                run.id(),
+                run.version(),
+                run.state().name(),
+                run.created(),
+                run.due(),
+                run.keep(),
+                run.epoch(),
+                owned ? owner() : "",
+                ticket,
+                store);
+        Sql.Work<StoredRun> insert = connection -> {
+            for (int attempt = 0; attempt < 3; attempt++) { // A purge may delete the conflicting run.
+                if (Sql.update(connection, sql, parameters) > 0) {
+                    return run;
+                }
+                StoredRun found = first(select(connection, run.name(), run.key()));
+                if (found != null) {
+                    // After a lost answer, the row may have the epoch of another owner already.
+                    return found.id().equals(run.id()) ? run : found;
+                }
+            }
+            throw new SQLException("the store's row in reknit_run_store is missing. Check the connection's schema");
+        };
+        if (!owned && transactions.isActive()) {
+            return transactions.join(false, insert);
+        }
+        AtomicBoolean sent = new AtomicBoolean();
+        try {
+            return call("start a run", (connection, again) -> {
+                sent.set(owned);
+                return insert.run(connection);
+            });
+        } catch (StoreException unknown) {
+            if (sent.get()) {
+                unanswered.put(ticket, polls.get());
+            }
+            throw unknown;
+        }
+    }
+
+    @Override
+    public StoredRun replace(StoredRun ended, StoredRun run, StoredRecord start) {
+        String sql = deletion("id = ? and epoch = ? for update");
+        Sql.Work<Long> delete = connection -> Sql.number(connection, sql, store, ended.id(), ended.epoch());
+        if (transactions.isActive()) {
+            transactions.join(false, delete);
+        } else {
+            call("delete a run", (connection, again) -> delete.run(connection));
+        }
+        return begin(run, start);
+    }
+
+    @Override
+    public Inbox inbox() {
+        return inbox;
+    }
+
+    @Override
+    public Index index() {
+        return index;
+    }
+
+    @Override
+    public void checkJoinable() {
+        transactions.checkJoinable();
+    }
+
+    @Override
+    public boolean record(StoredRun run, StoredRecord record, RunState state) {
+        Object[] parameters = steps.parameters(run, record, state.name(), run.id(), run.epoch());
+        List<Boolean> cancelled = AtomicUnit.current() != null
+                ? transactions.join(true, connection -> append(connection, false, parameters))
+                : call("record a step", (connection, again) -> append(connection, again, parameters));
+        if (cancelled.isEmpty()) {
+            throw new FencedException(run);
+        }
+        return cancelled.get(0);
+    }
+
+    private static List<Boolean> append(Connection connection, boolean again, Object[] parameters) throws SQLException {
+        String sql = "with r as (update reknit_run set state = ?, claims = 0, reason = ''" + OWNED
+                + " returning id, cancelled), s as (" + StepRows.INSERT + (again ? " on conflict do nothing" : "")
+                + ") select cancelled from r";
+        return Sql.list(connection, sql, row -> row.getBoolean(1), parameters);
+    }
+
+    @Override
+    public void release(StoredRun run, RunState state, long due, String reason, @Nullable StoredRecord last) {
+        String update = "update reknit_run set owner = '', claims = 0, state = ?, reason = ?,"
+                + " due = case when cancelled and ? then " + database.now() + " else ? end" + OWNED;
+        Object[] own = {state.name(), reason.replace('\0', ' '), state == RunState.WAITING, due, run.id(), run.epoch()};
+        String sql = last == null ? update : "with r as (" + update + " returning id) " + StepRows.INSERT;
+        Object[] parameters = last == null ? own : steps.parameters(run, last, own);
+        if (!call(
+                "release a run",
+                (connection, again) -> Sql.update(connection, sql, parameters) > 0
+                        || (again && isReleased(connection, run.id(), run.epoch(), state)))) {
+            throw new FencedException(run);
+        }
+    }
+
+    private static boolean isReleased(Connection connection, UUID id, long epoch, RunState state) throws SQLException {
+        String sql = "select count(*) from reknit_run where id = ? and epoch = ? and state = ? and owner = ''";
+        return Sql.number(connection, sql, id, epoch, state.name()) > 0;
+    }
+
+    @Override
+    public List<StoredRun> claim(Set<String> workflows, int limit, boolean oneSuspect) {
+        clockOffsetMillis = call("read the time", (connection, again) -> clockOffset(database, connection));
+        List<StoredRun> claimed = claimWhere(
+                (oneSuspect ? "" : UNSUSPECTED + " and ") + "name || '#' || version = any (?) order by due limit ?",
+                workflows.toArray(String[]::new),
+                limit);
+        long expired = polls.incrementAndGet() - TICKET_POLLS;
+        unanswered.values().removeIf(poll -> poll < expired);
+        return claimed;
+    }
+
+    @Override
+    public @Nullable StoredRun claim(String name, String key) {
+        return first(claimWhere("name = ? and key = ?", name, key));
+    }
+
+    private List<StoredRun> claimWhere(String condition, Object first, Object second) {
+        String owner = owner();
+        // A join, because PostgreSQL plans "= any" as a full scan while the table is small, and caches that plan.
+        // All suspects share one lane, so at most one is chosen.
+        String sql = "with chosen (run) as materialized (select distinct on (lane) id from"
+                + " (select id, due, case when " + UNSUSPECTED
+                + " then id end as lane from reknit_run r where store = ? and " + ACTIVE + " and " + isDue()
+                + " and not (select paused from reknit_run_store where id = ?)"
+                + " and case owner when '' then true when ? then ticket = any (?) else not exists"
+                + " (select from reknit_lease l where l.name = r.owner and expires > " + database.now()
+                + ") end"
+                + " and " + condition + " for update skip locked) c order by lane, due)"
+                + " update reknit_run set owner = ?, ticket = ?, epoch = epoch + 1, claims = claims + 1,"
+                + " state = case state when 'WAITING' then 'RUNNING' else state end from chosen where id = run"
+                + DURABLY + " returning "
+                + COLUMNS;
+        return call("claim runs", (connection, again) -> {
+            long ticket = tickets.incrementAndGet();
+            long[] lost =
+                    unanswered.keySet().stream().mapToLong(Long::longValue).toArray();
+            try {
+                return Sql.list(
+                        connection,
+                        sql,
+                        PostgresRunStore::run,
+                        store,
+                        store,
+                        owner,
+                        lost,
+                        first,
+                        second,
+                        owner,
+                        ticket);
+            } catch (SQLException | RuntimeException unknown) {
+                unanswered.put(ticket, polls.get());
+                throw unknown;
+            }
+        });
+    }
+
+    /** The subquery makes the time a constant, which an index can use. */
+    private String isDue() {
+        return "due <= (select " + database.now() + ")";
+    }
+
+    /** Renews an expired lease first: others would take a run from it at once. */
+    private String owner() {
+        ProcessLease own = Objects.requireNonNull(lease);
+        try {
+            own.renewedTerm();
+            return own.name();
+        } catch (IOException e) {
+            throw failed("own runs", e);
+        }
+    }
+
+    @Override
+    public @Nullable StoredRun find(String name, String key) {
+        checkKey(name, key);
+        return first(call("read a run", (connection, again) -> select(connection, name, key)));
+    }
+
+    /** PostgreSQL rejects a NUL. Its driver turns an unpaired surrogate into a question mark, which merges keys. */
+    static void checkKey(String workflow, String key) {
+        if (key.codePoints().anyMatch(each -> each == 0 || Character.getType(each) == Character.SURROGATE)) {
+            throw new IllegalArgumentException("A key of " + workflow + " contains a NUL or an unpaired surrogate,"
+                    + " which PostgreSQL cannot store. Remove the character, or encode the key");
+        }
+    }
+
+    private List<StoredRun> select(Connection connection, String name, String key) throws SQLException {
+        String sql = "select " + COLUMNS + " from reknit_run where store = ? and name = ? and key = ?";
+        return Sql.list(connection, sql, PostgresRunStore::run, store, name, key);
+    }
+
+    @Override
+    public @Nullable StoredRecord start(StoredRun run) {
+        Sql.Work<List<StoredRecord>> read = connection -> steps.history(connection, run, 1, true);
+        return first(
+                transactions.isActive()
+                        ? transactions.join(false, read)
+                        : call("read a history", (connection, again) -> read.run(connection)));
+    }
+
+    @Override
+    public List<StoredRecord> history(StoredRun run) {
+        return call("read a history", (connection, again) -> steps.history(connection, run, Integer.MAX_VALUE, true));
+    }
+
+    @Override
+    public List<StoredRun> list(
+            @Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit) {
+        String sql = "select " + COLUMNS + " from reknit_run where store = ? and ? in ('', name) and ? in ('', state)"
+                + " and (name, key) > (?, ?) order by name, key limit ?";
+        Object[] parameters = {
+            store, name == null ? "" : name, state == null ? "" : state.name(), afterName, afterKey, limit
+        };
+        return call("list runs", (connection, again) -> Sql.list(connection, sql, PostgresRunStore::run, parameters));
+    }
+
+    @Override
+    public List<Count> counts() {
+        return call(
+                "count runs",
+                (connection, again) -> Sql.list(
+                        connection,
+                        "select name, version, state, count(*), min(due) from reknit_run where store = ? group by 1, 2, 3",
+                        row -> new Count(
+                                row.getString(1),
+                                row.getInt(2),
+                                RunState.valueOf(row.getString(3)),
+                                row.getLong(4),
+                                row.getLong(5)),
+                        store));
+    }
+
+    @Override
+    public boolean cancel(StoredRun run) {
+        String sql = "update reknit_run set cancelled = true, due = case state when 'WAITING' then least(due, "
+                + database.now() + ") else due end where id = ? and not " + ENDED + DURABLY;
+        return call("cancel a run", (connection, again) -> Sql.update(connection, sql, run.id()) > 0);
+    }
+
+    @Override
+    public boolean reset(StoredRun expected, RunState state, long due, String reason, int records) {
+        String sql = "with r as (update reknit_run set owner = '', claims = 0, epoch = epoch + 1, state = ?, due = ?,"
+                + " reason = ? where id = ? and epoch = ? and state = ?" + DURABLY + " returning id),"
+                + " s as (delete from reknit_step where run = (select id from r) and number >= ?)"
+                + " select count(*) from r";
+        Object[] parameters = {
+            state.name(),
+            due,
+            reason,
+            expected.id(),
+            expected.epoch(),
+            expected.state().name(),
+            records
+        };
+        return call(
+                "change a run",
+                (connection, again) -> Sql.number(connection, sql, parameters) > 0
+                        || (again && isReleased(connection, expected.id(), expected.epoch() + 1, state)));
+    }
+
+    @Override
+    public boolean delete(StoredRun run) {
+        return deleteWhere("id = ? for update", run.id()) > 0;
+    }
+
+    @Override
+    public int purge(int limit) {
+        return deleteWhere(isDue() + " order by due limit ? for update skip locked", limit);
+    }
+
+    private int deleteWhere(String condition, Object parameter) {
+        String sql = deletion(condition);
+        return call("delete runs", (connection, again) -> (int) Sql.number(connection, sql, store, parameter));
+    }
+
+    private String deletion(String condition) {
+        String messages =
+                ", m as (delete from reknit_message m using r where (m.name, m.key, m.store) = (r.name, r.key, r.store))";
+        return "with r as (delete from reknit_run where id = any (array(select id from reknit_run"
+                + " where store = ? and " + ENDED + " and " + condition + "))" + DURABLY
+                + " returning id, name, key, store),"
+                + " s as (delete from reknit_step where run = any (array(select id from r)))"
+                + (inbox.exists() ? messages : "") + " select count(*) from r";
+    }
+
+    @Override
+    public void setPaused(boolean paused) {
+        String sql = "update reknit_run_store set paused = ? where id = ?" + DURABLY;
+        call("pause or resume runs", (connection, again) -> Sql.update(connection, sql, paused, store));
+    }
+
+    @Override
+    public boolean isPaused() {
+        String sql = "select count(*) from reknit_run_store where id = ? and paused";
+        return call("read the state of runs", (connection, again) -> Sql.number(connection, sql, store) > 0);
+    }
+
+    @Override
+    public void close() {
+        try (database) {
+            if (lease != null) {
+                String owner = lease.name();
+                String sql = "update reknit_run set owner = '' where store = ? and owner = ? and " + ACTIVE;
+                database.within(Leases.RELEASE_MILLIS)
+                        .execute((connection, again) -> Sql.update(connection, sql, store, owner));
+            }
+        } catch (IOException unreachable) {
+            // The runs become free when the lease ends.
+        }
+    }
+
+    <T> T call(String action, Database.Work<T> work) {
+        try {
+            return database.execute(work);
+        } catch (IOException e) {
+            throw failed(action, e);
+        }
+    }
+
+    private StoreException failed(String action, IOException cause) {
+        return new StoreException("Cannot " + action + " in " + database + ": " + cause.getMessage() + ".", cause);
+    }
+
+    private static <T> @Nullable T first(List<T> rows) {
+        return rows.isEmpty() ? null : rows.get(0);
+    }
+
+    static StoredRun run(ResultSet row) throws SQLException {
+        return new StoredRun(
+                row.getString(1),
+                row.getString(2),
+                row.getObject(3, UUID.class),
+                row.getInt(4),
+                RunState.valueOf(row.getString(5)),
+                row.getLong(6),
+                row.getLong(7),
+                row.getLong(8),
+                row.getLong(9),
+                row.getInt(10),
+                row.getBoolean(11),
+                row.getString(12));
+    }
+}

@@ -1,0 +1,96 @@
+package dev.reknit.jdbc.lease;
+
+import static dev.reknit.runtime.Guard.policy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.LeaderOnly;
+import dev.reknit.jdbc.JdbcStore;
+import dev.reknit.jdbc.StoreUser;
+import dev.reknit.jdbc.folder.JdbcStoreContractTest;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.Guard;
+import dev.reknit.runtime.lock.Lease;
+import dev.reknit.runtime.store.Stores;
+import dev.reknit.samples.postgres.PostgresServer;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Scanner;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** Processes that configure nothing for their locks. */
+@Timeout(300)
+class DefaultLocksTest {
+    @TempDir
+    Path folder;
+
+    /** Sets system properties, and answers each line with its token as the leader, or 0. On 1 it binds a store first. */
+    static final class Job {
+        private Job() {}
+
+        public static void main(String[] properties) {
+            for (String each : properties) {
+                System.setProperty(each.split("=", 2)[0], each.split("=", 2)[1]);
+            }
+            Guard job = Guard.of("job", policy(LeaderOnly.class).with(LeaderOnly::value, "job"));
+            for (Scanner lines = new Scanner(System.in); lines.hasNextInt(); ) {
+                if (lines.nextInt() == 1) {
+                    PGSimpleDataSource database = new PGSimpleDataSource();
+                    database.setUrl(System.getProperty("url"));
+                    Stores.of(Environment.system())
+                            .bind("orders", JdbcStore.open(database, "orders", JdbcStoreContractTest.PLAIN));
+                }
+                AtomicLong token = new AtomicLong();
+                job.run(() -> token.set(Lease.token()));
+                System.out.println(token);
+            }
+        }
+    }
+
+    private StoreUser start(String home, String temporary, String... properties) throws IOException {
+        List<String> all = new ArrayList<>(List.of(properties));
+        all.add("user.home=" + Files.createDirectories(folder.resolve(home)));
+        all.add("java.io.tmpdir=" + Files.createDirectories(folder.resolve(temporary)));
+        return StoreUser.start(Job.class, all.toArray(String[]::new));
+    }
+
+    @Test
+    @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
+    @Tag("integration")
+    void containersThatShareAStore_haveOneLeader() throws Exception {
+        try (PostgresServer server = new PostgresServer();
+                StoreUser configured =
+                        start("a", "a", "reknit.store.orders.type=jdbc", "reknit.store.orders.url=" + server.url());
+                StoreUser binding = start("b", "b", "url=" + server.url())) {
+            assertThat(configured.append(0)).matches("[0-9]{13}");
+            assertThat(binding.append(0)).as("before it has a store").matches("[0-9]{13}");
+            assertThat(binding.append(1)).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void leader_excludesEarlierVersions_andSurvivesACleanedTemporaryFolder() throws Exception {
+        Path earlier = Files.createDirectories(folder.resolve("tmp/reknit-locks-" + System.getProperty("user.name")));
+        Path file = Files.writeString(earlier.resolve("leader+job.lock"), "9000000000000\n");
+        try (StoreUser leader = start("home", "tmp");
+                StoreUser other = start("home", "tmp")) {
+            assertThat(leader.append(0)).isEqualTo("9000000000001");
+            assertThat(file).content().startsWith("9000000000001\n");
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                assertThat(channel.tryLock(Long.MAX_VALUE - 1, 1, false)).isNull();
+            }
+            Files.delete(file);
+            assertThat(other.append(0)).isEqualTo("0");
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package dev.reknit.jdbc.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.jdbc.Wallet;
+import dev.reknit.runtime.durable.Checkpoints;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Counts the statements, bytes and threads of a shared store in PostgreSQL. */
+public abstract class SharedCosts {
+    private static final int SMALL = Boolean.getBoolean("reknit.slow") ? 10_000 : 500;
+
+    private final DataSource database = newDatabase();
+    private final JdbcTemplate sql = new JdbcTemplate(database);
+    private final SharedNode node = new SharedNode(database).pause();
+
+    /** Commits count as statements. */
+    private record Cost(int statements, long bytesRead) {}
+
+    protected abstract DataSource newDatabase();
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private Cost cost(Supplier<?> request) {
+        int statements = node.wire.messages();
+        long bytes = node.wire.bytesRead();
+        node.call(request);
+        return new Cost(node.wire.messages() - statements, node.wire.bytesRead() - bytes);
+    }
+
+    @Test
+    void requests_costTheSameInAStoreOfTenTimesTheSize() {
+        node.get("template").add(1);
+        copyTemplate(1, SMALL);
+        Map<String, Cost> small = costs("a");
+        copyTemplate(SMALL + 1, 10 * SMALL);
+        System.out.println("With " + SMALL + " and " + 10 * SMALL + " objects: " + small);
+        assertThat(costs("b")).isEqualTo(small);
+        assertThat(small.get("load").statements).isEqualTo(4);
+        assertThat(small.get("call")).isEqualTo(new Cost(1, 0));
+        assertThat(small.get("read")).isEqualTo(new Cost(0, 0));
+    }
+
+    private Map<String, Cost> costs(String key) {
+        Map<String, Cost> costs = new LinkedHashMap<>();
+        costs.put("create", cost(() -> node.get(key)));
+        node.get(key).add(1); // Not counted: a first call has two records, which a timer may commit separately.
+        costs.put("call", cost(() -> node.get(key).add(1)));
+        Checkpoints.release(node.get(key));
+        costs.put("load", cost(() -> node.get(key)));
+        costs.put("read", cost(() -> node.get(key).amounts()));
+        costs.put("miss", cost(() -> Checkpoints.find(SharedNode.WALLET, "nobody")));
+        costs.put("page", cost(() -> Checkpoints.keys(SharedNode.WALLET, "template", 100)));
+        costs.put("remove", cost(() -> Checkpoints.remove(SharedNode.WALLET, key)));
+        return costs;
+    }
+
+    /** Fills the tables with copies of the first object's rows. */
+    private void copyTemplate(int from, int to) {
+        long id = sql.queryForObject("select min(id) from reknit_object", Long.class);
+        String each = ", generate_series(" + (1_000_000 + from) + ", " + (1_000_000 + to) + ") n where ";
+        sql.update("insert into reknit_lease select n, name || n, token, holder, process, expires from reknit_lease"
+                + each + "id = " + id);
+        sql.update(
+                "insert into reknit_object select n, name || n::text::bytea, version, '', movable, outbox from reknit_object"
+                        + each + "id = " + id);
+        sql.update("insert into reknit_file select n, file, name, size from reknit_file" + each + "folder = " + id);
+        sql.update("insert into reknit_piece select n, file, position, number, data from reknit_piece" + each
+                + "folder = " + id);
+    }
+
+    @Test
+    void liveObjects_shareOneLease_andHaveNoThreads() {
+        int objects = SMALL / 5;
+        int before = Thread.activeCount();
+        List<Wallet> live = IntStream.range(0, objects)
+                .<Wallet>mapToObj(each -> node.get("key " + each))
+                .toList();
+        live.forEach(each -> each.add(1));
+        assertThat(Thread.activeCount() - before).isLessThan(50);
+        assertThat(sql.queryForObject("select count(distinct owner) from reknit_object", Integer.class))
+                .isOne();
+    }
+
+    @Test
+    void rowsOfAnObject_levelOff() {
+        for (int round = 0; round < 60; round++) {
+            Wallet wallet = node.get("ann");
+            IntStream.range(0, 10).forEach(wallet::add);
+            Checkpoints.release(wallet);
+        }
+        assertThat(node.get("ann").amounts()).hasSize(600);
+        assertThat(sql.queryForObject("select count(*) from reknit_piece", Integer.class))
+                .isLessThan(450);
+    }
+}

@@ -1,0 +1,66 @@
+package dev.reknit.jdbc.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.cli.Reknit;
+import dev.reknit.jdbc.Program;
+import dev.reknit.jdbc.Wire;
+import dev.reknit.runtime.store.DiskFolder;
+import dev.reknit.runtime.store.StoreException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What is in doubt when the database that has decided is lost. */
+@Timeout(60)
+class DoubtsTest {
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @CsvSource({"--commit, 3, is committed.", "--drop, 2, is rolled back."})
+    void doubt_isShownAndEndedByTheCommandLine(String option, long left, String said) {
+        JdbcDataSource database = new JdbcDataSource();
+        database.setUrl("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        Program.createLedger(database);
+        Wire wire = new Wire(database);
+        try (Program program = new Program(DiskFolder.open(folder), wire)) {
+            Runnable pay = () -> program.till.atomically(() -> {
+                program.enter(1);
+                program.till.deposit(1);
+            });
+            pay.run();
+            int before = wire.messages();
+            pay.run();
+            int each = wire.messages() - before;
+            wire.endAt(wire.messages() + each);
+            assertThatThrownBy(pay::run).isInstanceOf(StoreException.class);
+        }
+        String shown = reknit(1, "in-doubt", folder.toString());
+        assertThat(shown).contains("DurableTill.atomically(Runnable)").contains("transaction in jdbc:h2:mem:");
+        Matcher id = Pattern.compile("\\w{8}(-\\w{4}){3}-\\w{12}").matcher(shown);
+        assertThat(id.find()).isTrue();
+        assertThat(reknit(0, "doubts", folder.toString(), option, id.group()))
+                .contains(said)
+                .contains("Nothing is in doubt there.");
+        try (Program program = new Program(DiskFolder.open(folder), new Wire(database))) {
+            assertThat(program.till.balance()).isEqualTo(left);
+        }
+    }
+
+    private static String reknit(int code, String... arguments) {
+        StringWriter printed = new StringWriter();
+        PrintWriter out = new PrintWriter(printed, true);
+        assertThat(Reknit.run(out, out, arguments)).as(printed.toString()).isEqualTo(code);
+        return printed.toString();
+    }
+}

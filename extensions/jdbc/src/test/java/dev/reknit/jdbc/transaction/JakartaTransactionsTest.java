@@ -1,0 +1,238 @@
+package dev.reknit.jdbc.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.arjuna.ats.arjuna.AtomicAction;
+import dev.reknit.RefusedCallException;
+import dev.reknit.jdbc.JakartaTransactions;
+import dev.reknit.jdbc.Program;
+import dev.reknit.jdbc.TestDatabase;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.testkit.crash.SimulatedDisk;
+import jakarta.transaction.RollbackException;
+import jakarta.transaction.Status;
+import jakarta.transaction.Synchronization;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Rows and durable objects in transactions of Narayana. */
+@Timeout(120)
+public class JakartaTransactionsTest {
+    private final SimulatedDisk disk = new SimulatedDisk();
+    private final DataSource raw = newDatabase();
+    private Program program;
+    private JakartaTransactions transactions;
+
+    /** An empty one. */
+    protected DataSource newDatabase() {
+        return TestDatabase.emptyInMemory();
+    }
+
+    @BeforeEach
+    void begin() {
+        Program.createLedger(raw);
+        begin(Narayana.enlisting(raw));
+    }
+
+    private void begin(DataSource pool) {
+        program = new Program(disk.open(), pool);
+        transactions = JakartaTransactions.of(Narayana.MANAGER, program.database);
+    }
+
+    @AfterEach
+    void end() throws Exception {
+        assertThat(Narayana.MANAGER.suspend()).as("transaction that is left").isNull();
+        assertThat(AtomicUnit.current()).isNull();
+        program.close();
+    }
+
+    private void assertKept(long rows, long object) {
+        assertThat(List.of(Program.sum(raw), program.till.balance())).containsExactly(rows, object);
+        disk.crash(0);
+        program.vanish();
+        begin();
+        assertThat(program.till.balance()).as("after a crash").isEqualTo(object);
+    }
+
+    private void payAndFail() {
+        assertThatThrownBy(() -> program.till.atomicallyOrThrow(() -> program.pay(10)))
+                .hasMessage("checked");
+    }
+
+    private TransactionTemplate spring() {
+        return new TransactionTemplate(new JtaTransactionManager(transactions, transactions));
+    }
+
+    private void atCompletion(Runnable before, Runnable after) throws Exception {
+        transactions.getTransaction().registerSynchronization(new Synchronization() {
+            @Override
+            public void beforeCompletion() {
+                before.run();
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                after.run();
+            }
+        });
+    }
+
+    @Test
+    void transactionAround_decides() throws Exception {
+        transactions.begin();
+        program.pay(1);
+        payAndFail();
+        assertThat(Program.sum(raw)).isZero();
+        transactions.commit();
+        transactions.begin();
+        program.pay(2);
+        transactions.rollback();
+        transactions.begin();
+        program.pay(4);
+        transactions.setRollbackOnly();
+        assertThatThrownBy(transactions::commit).isInstanceOf(RollbackException.class);
+        assertKept(11, 11);
+    }
+
+    @Test
+    void methodWithoutATransaction_getsOne() {
+        program.pay(1);
+        payAndFail();
+        assertKept(1, 1);
+    }
+
+    @Test
+    void transactionWithin_takesEffectWithTheMethod() {
+        program.till.atomically(() -> {
+            program.pay(1);
+            spring().executeWithoutResult(status -> program.pay(2));
+            spring().executeWithoutResult(status -> program.pay(4));
+            assertThat(Program.sum(raw)).isZero();
+        });
+        program.till.atomically(() -> spring().executeWithoutResult(status -> {
+            program.pay(8);
+            status.setRollbackOnly();
+        }));
+        assertThatThrownBy(() -> program.till.atomically(() -> {
+                    program.pay(16);
+                    assertThat(catchThrowable(transactions::begin)).isNull();
+                }))
+                .hasMessageContaining("left it open");
+        assertKept(7, 7);
+    }
+
+    /** As a mapper writes them. */
+    @Test
+    void rowsThatAreWrittenAtTheCommit_decideToo() throws Exception {
+        transactions.begin();
+        program.till.atomically(() -> program.till.deposit(3));
+        atCompletion(() -> program.enter(3), () -> {});
+        transactions.commit();
+        transactions.begin();
+        program.till.atomically(() -> program.till.deposit(1000));
+        atCompletion(() -> program.enter(1000), () -> {});
+        assertThatThrownBy(transactions::commit)
+                .isInstanceOf(RollbackException.class)
+                .hasStackTraceContaining("constraint");
+        assertKept(3, 3);
+    }
+
+    @Test
+    void objectThatIsChangedAtTheCommit_isRefused() throws Exception {
+        List<Throwable> thrown = new ArrayList<>();
+        Runnable late = () -> thrown.add(catchThrowable(() -> program.till.deposit(1)));
+        transactions.begin();
+        program.pay(3);
+        atCompletion(late, late);
+        transactions.commit();
+        assertThat(thrown)
+                .hasSize(2)
+                .allSatisfy(each -> assertThat(each).hasMessageContaining("not in a Synchronization"));
+        assertKept(3, 3);
+    }
+
+    /** The manager's own thread rolls it back. */
+    @Test
+    void transactionThatTimesOut_takesTheObjectsBack() throws Exception {
+        CountDownLatch ended = new CountDownLatch(1);
+        transactions.begin();
+        program.pay(3);
+        atCompletion(() -> {}, ended::countDown);
+        // What its reaper does, without the wait.
+        new Thread(((AtomicAction) AtomicAction.Current())::cancel).start();
+        ended.await();
+        assertThatThrownBy(transactions::commit)
+                .isInstanceOf(RollbackException.class)
+                .hasMessageContaining("has timed out");
+        assertThat(transactions.getStatus()).isEqualTo(Status.STATUS_NO_TRANSACTION);
+        program.pay(1);
+        assertKept(1, 1);
+    }
+
+    @Test
+    void secondTransaction_mayChangeRowsOnly() {
+        TransactionTemplate apart = spring();
+        apart.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+        spring().executeWithoutResult(outer -> {
+            program.pay(1);
+            apart.executeWithoutResult(inner -> {
+                program.enter(20);
+                assertThatThrownBy(() -> program.pay(2)).hasMessageContaining("is suspended");
+            });
+            assertThat(Program.sum(raw)).isEqualTo(20);
+            program.pay(4);
+        });
+        assertKept(25, 5);
+    }
+
+    @Test
+    void managerThatIsUsedDirectly_leavesNoHalf() throws Exception {
+        Narayana.MANAGER.begin();
+        assertThatThrownBy(() -> program.pay(1))
+                .isInstanceOf(RefusedCallException.class)
+                .hasMessageContaining("without JakartaTransactions");
+        Narayana.MANAGER.commit();
+        transactions.begin();
+        program.pay(2);
+        assertThatThrownBy(Narayana.MANAGER::commit).hasStackTraceContaining("was to commit without its objects");
+        assertKept(0, 0);
+    }
+
+    @Test
+    void poolThatDoesNotEnlist_isRefused() {
+        program.close();
+        begin(raw);
+        assertThatThrownBy(() -> program.pay(1)).hasMessageContaining("Use a pool that enlists");
+        assertKept(0, 0);
+    }
+
+    @Test
+    void managerThatIsNotKnown_leavesNoHalf() throws Exception {
+        program.close();
+        program = new Program(disk.open(), Narayana.enlisting(raw));
+        Narayana.MANAGER.begin();
+        assertThatThrownBy(() -> program.pay(1)).hasMessageContaining("JakartaTransactions");
+        Narayana.MANAGER.rollback();
+        assertKept(0, 0);
+    }
+
+    @Test
+    void lockWithinATransaction_isHeldToItsEnd() throws Exception {
+        transactions.begin();
+        program.locked(() -> program.enter(1));
+        assertThat(program.isLocked()).isTrue();
+        transactions.commit();
+        assertThat(program.isLocked()).isFalse();
+    }
+}
