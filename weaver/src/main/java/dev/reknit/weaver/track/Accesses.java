@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which classes name fields of others that are neither private nor public, as all classes of a build tell together. Classes are
- * added, by one thread; then {@link #finish} is called, and from then on it is safe for use by several.
+ * A build-wide index of the classes that access package-private or protected fields of other classes. One thread adds
+ * the classes and calls {@link #finish}; after that, the index is thread-safe.
  */
 final class Accesses {
     private final ClassIndex index;
@@ -36,7 +36,7 @@ final class Accesses {
         this.index = index;
     }
 
-    /** Looks at a class of the build, whether it is to be woven or not. */
+    /** Adds a class of the build, whether or not it will be woven. */
     void add(String name, ConstantPool pool, byte[] classFile) {
         named.computeIfAbsent(name, none -> new ArrayList<>()).addAll(named(pool));
         if (FieldChoice.usesHandles(classFile)) {
@@ -49,7 +49,7 @@ final class Accesses {
         }
     }
 
-    /** Finds out which fields are meant; to be called when all classes were added. */
+    /** Resolves the field references. Call this after all classes were added. */
     void finish() {
         named.forEach((name, references) -> {
             byHandles.addAll(unknown(references));
@@ -100,7 +100,10 @@ final class Accesses {
         return others;
     }
 
-    /** The field as its class declares it (The Java Virtual Machine Specification, section 5.4.3.2); null if it is not found. */
+    /**
+     * Resolves a reference to its declaration (The Java Virtual Machine Specification, section 5.4.3.2); null if it is
+     * not found.
+     */
     private @Nullable MemberReference declared(MemberReference reference) {
         Set<String> seen = new HashSet<>();
         String owner = reference.owner();
@@ -132,24 +135,27 @@ final class Accesses {
                 .orElse(null);
     }
 
-    /** Whether all classes have been looked at. */
+    /** Returns whether {@link #finish} has been called. */
     boolean isKnown() {
         return known;
     }
 
-    /** Whether code may write a field by other ways than the instruction for it, or it is not known which field some code means. */
+    /**
+     * Returns whether a field of this name may be written by reflection or a handle, or a reference to it is
+     * unresolved.
+     */
     boolean isByHandles(String field) {
         return byHandles.contains(field);
     }
 
-    /** The classes, besides the one that declares it, that write a field, or read from it what may change. */
+    /** Returns the classes, other than the declaring one, that write a field or read a mutable value from it. */
     Set<String> of(MemberReference declared) {
         return byField.getOrDefault(declared, Set.of());
     }
 
     /**
-     * The fields that a class writes, or reads so, of other classes, as it names them, with the declarations. A class that was not
-     * added is looked at now.
+     * Returns the fields of other classes that a class writes or reads a mutable value from, as a map from reference to
+     * declaration. Before {@link #finish}, the class is analysed on demand.
      */
     Map<MemberReference, MemberReference> by(ClassModel type, byte[] classFile) {
         String name = type.name();
@@ -175,23 +181,23 @@ final class Accesses {
         return named;
     }
 
-    /** Whether there is nothing that it knows of. */
+    /** Returns whether no such access was found. */
     boolean isEmpty() {
         return byAccessor.isEmpty() && touched.isEmpty();
     }
 
-    /** Whether a class has such fields, as far as is known. */
+    /** Returns whether a class is known to access such fields. */
     boolean isAccessor(String name) {
         return byAccessor.containsKey(name);
     }
 
-    /** A class that was woven to log what it changes in objects of another, which it is not nested with; null if there is none. */
+    /** Returns a class outside the given class's nest that was woven to log its writes to that class, or null. */
     @Nullable
     String wovenFor(String name) {
         return touched.get(name);
     }
 
-    /** All that was found, as a text for each class. */
+    /** Returns one line of text for each accessing class and field. */
     Set<String> names() {
         Set<String> names = new TreeSet<>();
         byAccessor.forEach((name, fields) ->

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
-/** Gives account of what becomes of the state of classes, by what was decided. */
+/** Describes, for the weave report, how each field of a class is rolled back, given the tracking decisions. */
 final class Accounts {
     private final ClassIndex index;
     private final TrackingDecisions.Scope scope;
@@ -61,7 +61,7 @@ final class Accounts {
                         + " elsewhere; weave it at build time, together with these";
     }
 
-    /** Whether objects of a class log their changes, as far as is known before it comes. */
+    /** Returns whether instances of a class log their changes, as far as that is known before the class is woven. */
     private boolean logs(String name, String heir) {
         TrackedNest nest = decisions.nest(name);
         if (nest != null) {

@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The classes of which the state of an object may have objects: those that fields, elements, type arguments and the parameters of journaled
- * methods are declared as, with what is known to extend or implement them, and what these are made of in turn; interfaces, too, for
- * there are arrays of them. No other class is ever made from what a store has. For one thread.
+ * Computes the allowlist of classes that may be instantiated from a stored state: the declared types of fields,
+ * elements, type arguments and parameters of journaled methods, their known subtypes, and transitively the types of
+ * their fields. Interfaces are included, because they can be the component types of arrays. Not thread-safe.
  */
 final class AllowedClasses {
     private final ClassIndex index;

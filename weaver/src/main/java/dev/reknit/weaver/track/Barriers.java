@@ -8,12 +8,12 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Puts barriers into code: before what it writes, so that it can be taken back, and after what it
- * reads, if that may be an object which does not log its own changes and is therefore copied before anybody
- * has it in hand. No barrier has a branch, so none needs a frame.
+ * Inserts barriers into a method: before a write, so that it can be rolled back, and after a read that may yield an
+ * untracked object, so that the object is copied before the code uses it. No barrier contains a branch, so none needs a
+ * stack map frame.
  *
- * <p>What the running call has created needs none ({@link Operands}): no scope was open then that is not open now, and
- * whoever takes back the call has no way to the object.
+ * <p>An object that the running method has created needs no barrier ({@link Operands}): every scope that is open now
+ * was open at its creation, and after a rollback of any of them the object is unreachable.
  */
 final class Barriers extends Operands {
     /** An array, an index, a log. */
@@ -33,11 +33,11 @@ final class Barriers extends Operands {
     private boolean hasNewCollector;
 
     /**
-     * The code that gets barriers.
+     * The method that gets barriers.
      *
-     * @param log the local variable that has the log; negative where there is none, and each barrier looks it up
-     * @param locals how many locals the code has
-     * @param checkpointed whether scopes are opened for it
+     * @param log the local variable that holds the log; negative if there is none, and each barrier looks it up
+     * @param locals the method's number of local variables
+     * @param checkpointed whether the method opens a scope
      */
     record Body(int version, int access, String name, String descriptor, int log, int locals, boolean checkpointed) {
         boolean isConstructor() {
@@ -48,7 +48,7 @@ final class Barriers extends Operands {
             return (access & Opcodes.ACC_STATIC) != 0;
         }
 
-        /** Whether it is that of a lambda, so that what it captures comes to it as parameters. */
+        /** Returns whether this is the body of a lambda, which receives its captured values as parameters. */
         boolean isLambda() {
             int lambda = Opcodes.ACC_PRIVATE | Opcodes.ACC_SYNTHETIC;
             return (access & lambda) == lambda && !isConstructor();
@@ -69,17 +69,20 @@ final class Barriers extends Operands {
         return written;
     }
 
-    /** Whether the code writes elements of arrays that it has not created, or lets such arrays out to code that may. */
+    /**
+     * Returns whether the code writes elements of arrays that it has not created, or passes such arrays to code that
+     * may.
+     */
     boolean writesArrays() {
         return writesArrays;
     }
 
-    /** Whether it lets them out. */
+    /** Returns whether the code passes such arrays to code without barriers. */
     boolean letsArraysOut() {
         return letsArraysOut;
     }
 
-    /** What a call is given may be what a call around it has copied. */
+    /** Passes the parameters to the log, since an enclosing call may have copied them as state. */
     @Override
     public void visitCode() {
         super.visitCode();
@@ -154,7 +157,10 @@ final class Barriers extends Operands {
         }
     }
 
-    /** A class of another nest may be out of sight for this one, which sees the owner that it names: a class that inherits the field. */
+    /**
+     * A declaring class in another nest may be inaccessible, so the barrier is called through the owner that the
+     * instruction names, which inherits the field.
+     */
     private void store(TrackedClass declaring, String owner, int slots) {
         if (fetchObject(slots)) {
             String seen = nest.find(declaring.name()) == null ? owner : declaring.name();
@@ -166,7 +172,7 @@ final class Barriers extends Operands {
         return !isNew(object) && (object != Kind.UNKNOWN || construction.isComplete());
     }
 
-    /** Puts the object that is below a value on top, too; unless it is new. */
+    /** Duplicates the object below a value onto the top of the stack, unless it is new. Returns whether it did. */
     private boolean fetchObject(int slots) {
         if (!isOld(operand(slots))) {
             return false;
@@ -279,7 +285,7 @@ final class Barriers extends Operands {
         boolean any = barriers[0] != Barrier.NONE;
         for (int i = 0; i < arguments.length; i++) {
             if (arguments[i].getSort() == Type.ARRAY && escapes.holdsValues(arguments[i])) {
-                barriers[i + 1] = Barrier.NONE; // It was let out.
+                barriers[i + 1] = Barrier.NONE; // The array barrier has already saved it.
             }
             any |= barriers[i + 1] != Barrier.NONE;
         }
@@ -309,7 +315,9 @@ final class Barriers extends Operands {
         super.visitInvokeDynamicInsn(name, descriptor, bootstrap, arguments);
     }
 
-    /** The first array among the arguments that are on the stack and is to be saved; past the end if there is none. */
+    /**
+     * Returns the index of the first array argument that must be saved, or the number of arguments if there is none.
+     */
     private int firstArray(Type[] arguments) {
         int first = arguments.length;
         int above = 0;
@@ -322,7 +330,10 @@ final class Barriers extends Operands {
         return first;
     }
 
-    /** Saves the arrays among the arguments on the stack; what lies above the first is put aside meanwhile. */
+    /**
+     * Saves the arrays among the arguments on the stack. The arguments above the first array are spilled to locals
+     * meanwhile.
+     */
     private void letOut(Type[] arguments, int first) {
         int aside = body.locals();
         for (int i = arguments.length - 1; i >= first; i--) {

@@ -6,11 +6,13 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
-/** Has code make copies of an object, by {@link Object#clone}, that have neither the original's lock nor its mark. */
+/**
+ * Resets the lock and the mark of each copy that {@link Object#clone} makes, so that it does not share the original's.
+ */
 final class Clones extends MethodVisitor {
     private static final String DESCRIPTOR = "()Ljava/lang/Object;";
 
-    /** The object, no lock or a mark. */
+    /** The extra stack slots: the copy, and a null lock or a mark. */
     private static final int STACK = 3;
 
     private final TrackedNest nest;
@@ -42,7 +44,10 @@ final class Clones extends MethodVisitor {
         }
     }
 
-    /** Whether it is {@code super.clone()}, or {@code clone()} where nobody overrides that. */
+    /**
+     * Returns whether a call resolves to {@code Object.clone}: {@code super.clone()}, or {@code clone()} without an
+     * override.
+     */
     private boolean isOfObject(String owner) {
         if (!owner.equals(type.name())) {
             return owner.equals(Names.OBJECT);

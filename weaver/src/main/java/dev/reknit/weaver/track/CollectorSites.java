@@ -34,7 +34,7 @@ final class CollectorSites extends ClassVisitor {
         UNKNOWN
     }
 
-    /** Creates one that redirects nothing until it has visited the class. */
+    /** Creates an instance that redirects nothing until it has visited the class. */
     CollectorSites(PlainCreations fields) {
         super(OpenedClassReader.ASM_API);
         this.fields = fields;

@@ -1,18 +1,18 @@
 package dev.reknit.weaver.track;
 
 /**
- * Tells the call by which a constructor has its object constructed, {@code super(...)} or {@code this(...)}, from those
- * for objects that it creates: it is the first that no {@code new} came before. Compilers write the arguments of the
- * call, with whatever they create, in one line before it.
+ * Distinguishes a constructor's call of {@code super(...)} or {@code this(...)} from the constructor calls for objects
+ * that it creates. It is the first call without a pending {@code new}, because compilers emit the arguments, with any
+ * objects that they create, directly before it.
  */
 final class Construction {
     private boolean complete;
     private int created;
 
     /**
-     * Starts with a method.
+     * Starts the analysis of a method.
      *
-     * @param isConstructor whether it is one; in other methods every object is whole
+     * @param isConstructor whether it is a constructor; in other methods, {@code this} is always initialized
      */
     Construction(boolean isConstructor) {
         complete = !isConstructor;

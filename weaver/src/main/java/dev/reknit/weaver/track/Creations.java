@@ -8,11 +8,14 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
-/** Has code create collections that log their own changes in place of the JDK's. Classes that extend a collection keep their superclass. */
+/**
+ * Replaces the creation of a JDK collection with that of its tracked twin. Classes that extend a collection keep their
+ * superclass.
+ */
 final class Creations extends MethodVisitor {
     private static final String COLLECTIONS = "dev/reknit/runtime/state/collections/";
 
-    /** Since Java 21 these have methods whose types older versions do not have; there are further twins with them. */
+    /** Since Java 21 these classes have methods whose types older versions lack, so they have a second twin. */
     private static final Set<String> SEQUENCED = Set.of("java/util/LinkedHashMap", "java/util/LinkedHashSet");
 
     private static final int JAVA_WITH_SEQUENCED = 21;
@@ -35,7 +38,7 @@ final class Creations extends MethodVisitor {
             "java/util/concurrent/CopyOnWriteArrayList",
             "java/util/concurrent/CopyOnWriteArraySet");
 
-    /** Since Java 19, these tell how many elements are expected. */
+    /** The factory methods of Java 19 that take the expected number of elements. */
     private static final Set<String> FACTORIES = Set.of(
             "java/util/HashMap.newHashMap",
             "java/util/LinkedHashMap.newLinkedHashMap",
@@ -47,17 +50,17 @@ final class Creations extends MethodVisitor {
     private final int java;
     private final Construction construction;
 
-    /** For each object that is created and not constructed yet, whether it stays on the stack then. */
+    /** For each object that is created but not yet constructed, whether a reference stays on the stack afterwards. */
     private final Deque<Boolean> kept = new ArrayDeque<>();
 
-    /** Whether the last instruction created one. */
+    /** Whether the last instruction was a {@code new}. */
     private boolean created;
 
     /**
      * Creates the visitor.
      *
-     * @param version of the class file
-     * @param java the lowest version of Java that it will run on, as far as it is known beyond that
+     * @param version the class file version
+     * @param java the lowest Java version that the class will run on, if that is known to be higher
      */
     Creations(MethodVisitor next, int version, int java, boolean isConstructor) {
         super(OpenedClassReader.ASM_API, next);
@@ -82,7 +85,7 @@ final class Creations extends MethodVisitor {
         return twin(name, java);
     }
 
-    /** Whether a twin is to be exchanged for another if it comes to run on a newer Java. */
+    /** Returns whether a twin must be replaced at run time if the code runs on a newer Java version. */
     private boolean mayNotFit(String name) {
         return java < JAVA_WITH_SEQUENCED && SEQUENCED.contains(name);
     }

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What was decided, once and for all. Safe for use by several threads; nothing is read or loaded under its lock. */
+/** The weaving decisions made so far, which are irrevocable. Thread-safe; no class is read or loaded under its lock. */
 final class Decisions {
     private final Map<String, TrackedNest> nests = new HashMap<>();
     private final Map<String, TrackingDecisions.Failure> failures = new HashMap<>();
@@ -18,7 +18,9 @@ final class Decisions {
     private final Map<String, TrackedNest> given = new HashMap<>();
     private final Set<String> helpers = new TreeSet<>();
 
-    /** Lets a class pass, which stays as it is; false if it is of a tracked nest by now, or woven for one. */
+    /**
+     * Records that a class stays unwoven. Returns false if it now belongs to a tracked nest, or must be woven for one.
+     */
     synchronized boolean letPass(String name) {
         if (nests.containsKey(name) || bound.containsKey(name)) {
             return false;
@@ -31,12 +33,15 @@ final class Decisions {
         return passed.contains(name);
     }
 
-    /** The nest of a class that is tracked; null if that is not decided, or decided otherwise. */
+    /** Returns the tracked nest of a class; null if the class is undecided or untracked. */
     synchronized @Nullable TrackedNest nest(String name) {
         return nests.get(name);
     }
 
-    /** Tracks a nest, unless another thread did, or let a member pass; then null. */
+    /**
+     * Records a tracked nest, and returns it. If another thread has decided first, returns that thread's nest, or null
+     * if it has left a member unwoven.
+     */
     synchronized @Nullable TrackedNest agree(NestMembers kin, TrackedNest nest) {
         for (String each : kin.members().keySet()) {
             TrackedNest other = nests.get(each);
@@ -50,12 +55,15 @@ final class Decisions {
         return nest;
     }
 
-    /** Whether a class is woven, or left as it is, by now: it will not log what it changes in objects of further nests. */
+    /** Returns whether a class is already woven or left unwoven, so that it can get no barriers for further nests. */
     synchronized boolean isDone(String name) {
         return passed.contains(name) || given.containsKey(name);
     }
 
-    /** Has classes be woven for a nest that is about to be tracked; false, and nothing has changed, if one is done. */
+    /**
+     * Records that classes need barriers for a nest that is about to be tracked. Returns false, without any change, if
+     * one of them is already done.
+     */
     synchronized boolean bind(Collection<String> classes) {
         for (String each : classes) {
             if (isDone(each)) {
@@ -66,22 +74,22 @@ final class Decisions {
         return true;
     }
 
-    /** For how many nests a class is woven, beside its own. */
+    /** Returns the number of other nests for which a class needs barriers. */
     synchronized int bonds(String name) {
         return bound.getOrDefault(name, 0);
     }
 
-    /** How a class was woven; null if it was not. */
+    /** Returns the nest description with which a class was woven, or null. */
     synchronized @Nullable TrackedNest given(String name) {
         return given.get(name);
     }
 
     /**
-     * Gives out how a class is woven, from then on for ever.
+     * Fixes the nest description with which a class is woven.
      *
-     * @param own whether it is of the nest that is tracked, and not just woven for others
-     * @param bonds how many there were when it was looked for
-     * @return false, and nothing has changed, if there are more by now
+     * @param own whether the class belongs to the tracked nest, rather than only having barriers for other nests
+     * @param bonds the result of {@link #bonds} from which the description was computed
+     * @return false, without any change, if that number has grown since
      */
     synchronized boolean give(String name, TrackedNest nest, boolean own, int bonds) {
         if (bonds(name) != bonds) {
@@ -94,7 +102,10 @@ final class Decisions {
         return true;
     }
 
-    /** Has a class ask the journal for time and chance; false if it is done, and does not. */
+    /**
+     * Records that a class must read the time and random values through the journal. Returns false if it is already
+     * done without that.
+     */
     synchronized boolean record(String name) {
         if (!isDone(name)) {
             helpers.add(name);

@@ -11,7 +11,7 @@ import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
-/** Tells where code of a class lets arrays out to code that does not log what it writes to them. */
+/** Finds the places where a class passes arrays to code without write barriers. */
 final class Escapes {
     private static final String ARRAYS = "java/util/Arrays";
     private static final Set<String> READING_ARRAYS = Set.of(
@@ -28,14 +28,14 @@ final class Escapes {
             "compare",
             "compareUnsigned");
 
-    /** Classes of which all methods but a few only read arrays; and those few. */
+    /** Classes whose methods only read their array arguments, each with the exceptions. */
     private static final Map<String, Set<String>> READING = Map.of(
             "java/lang/String", Set.of("getChars", "getBytes"),
             "java/lang/StringBuilder", Set.of("getChars"),
             "java/lang/StringBuffer", Set.of("getChars"),
             "java/util/Objects", Set.of());
 
-    /** These make strings and compare fields. */
+    /** The bootstraps for string concatenation and record methods, which only read. */
     private static final Set<String> READING_BOOTSTRAPS =
             Set.of("java/lang/invoke/StringConcatFactory", "java/lang/runtime/ObjectMethods");
 
@@ -51,7 +51,7 @@ final class Escapes {
         this.touches = new TouchRules(type, nest, index, this);
     }
 
-    /** The same question for other objects than arrays. */
+    /** Returns the corresponding rules for objects other than arrays. */
     TouchRules touches() {
         return touches;
     }
@@ -65,7 +65,7 @@ final class Escapes {
         return writing != null ? writing.contains(name) : !isLogged(opcode, owner, name, descriptor);
     }
 
-    /** Whether what runs is code of the nest: it cannot be overridden elsewhere. */
+    /** Returns whether a call certainly runs code of this nest: the method cannot be overridden elsewhere. */
     boolean isLogged(int opcode, String owner, String name, String descriptor) {
         if (!owner.equals(type.name()) && nest.find(owner) == null) {
             return false;
@@ -94,7 +94,7 @@ final class Escapes {
         return !isLambda;
     }
 
-    /** Whether others than the nest may read a field. */
+    /** Returns whether code outside the nest may read a field. */
     boolean isOpen(String owner, String name, String descriptor) {
         if (nest.declaring(owner, name, descriptor) != null) {
             return false;
@@ -104,8 +104,8 @@ final class Escapes {
     }
 
     /**
-     * Whether others than the nest may get what a method returns; they may call a lambda. Compilers before Java 11 made methods
-     * for what a class reads of another one of its nest; nobody else can name these.
+     * Returns whether code outside the nest may receive a method's result. That includes lambdas, but not the synthetic
+     * accessors that compilers generated for nest members before Java 11, which no other code can name.
      */
     static boolean isOpen(int access, String name) {
         if ((access & Opcodes.ACC_SYNTHETIC) == 0) {
@@ -115,7 +115,7 @@ final class Escapes {
         return (access & (accessor | Opcodes.ACC_PUBLIC)) != accessor || !name.startsWith("access$");
     }
 
-    /** Whether all that an array can hold is numbers, or objects that do not change. */
+    /** Returns whether an array type can hold only primitives or immutable objects. */
     boolean holdsValues(Type array) {
         Type element = array.getElementType();
         if (array.getDimensions() > 1) {
@@ -127,7 +127,7 @@ final class Escapes {
                 || isValue(element);
     }
 
-    /** Whether the objects of a type do not change, as its name tells. */
+    /** Returns whether a type is known by name to be immutable. */
     static boolean isValue(Type type) {
         return CapturableTypes.verdict(type.getClassName()).kind() == CapturableTypes.Kind.SHARED;
     }

@@ -13,15 +13,14 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * What becomes of each field of a tracked nest: its changes are logged if the code of the nest, and other code that is woven
- * for it, is all that can make
- * them, and all that can hand out what the field holds where that does not log its own changes; else it is copied.
+ * Decides whether each field of a tracked nest is logged or copied. A field is logged if only woven code, in the nest
+ * or woven for it, can write the field or expose an untracked object from it.
  *
- * @param handles whether code of the nest may write fields other than by the instruction for it, which no barrier sees
- * @param closed whether all code outside the nest that names a field of a class, neither private nor public, is woven for it
+ * @param handles whether code of the nest may write fields by reflection or handles, which no barrier sees
+ * @param closed tests whether all code outside the nest that uses a package-private or protected field is woven for it
  */
 record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, FieldModel> closed) {
-    /** What code that writes fields by other ways has in its constant pool: names of methods, descriptors, classes. */
+    /** The constant pool entries that reveal field writes by reflection, handles, updaters or {@code Unsafe}. */
     private static final List<String> WAYS = List.of(
             "findSetter",
             "unreflectSetter",
@@ -35,24 +34,24 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
             "sun/misc/Unsafe",
             "jdk/internal/misc/Unsafe");
 
-    /** One by which only what is private is logged. */
+    /** Returns a choice that logs only private fields. */
     static FieldChoice ofPrivate(ClassIndex index, boolean handles) {
         return new FieldChoice(index, handles, (type, field) -> false);
     }
 
-    /** Whether a class may write fields by other ways. */
+    /** Returns whether a class may write fields other than by {@code putfield}. */
     static boolean usesHandles(byte[] classFile) {
         return new RawClassFile(classFile).hasTextBeginning(WAYS);
     }
 
-    /** The fields of a class's state of which the changes are logged, final ones among them. */
+    /** Returns the state fields of a class that are logged, including final ones. */
     List<FieldModel> logged(ClassModel type) {
         return type.fields().stream()
                 .filter(each -> State.has(each) && isLogged(type, each))
                 .toList();
     }
 
-    /** The other fields of its state. */
+    /** Returns the state fields of a class that are copied. */
     List<FieldModel> copied(ClassModel type) {
         return type.fields().stream()
                 .filter(each -> State.has(each) && !isLogged(type, each))
@@ -70,22 +69,25 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
         return isPrivate(field) || (isNear(field) && closed.test(type, field));
     }
 
-    /** Those that a compiler adds, as for the outer object and for what a class captures, no other source code can name. */
+    /**
+     * Synthetic fields, such as the outer instance and captured variables, count as private: no source code can name
+     * them.
+     */
     static boolean isPrivate(FieldModel field) {
         return (field.access() & (Opcodes.ACC_PRIVATE | Opcodes.ACC_SYNTHETIC)) != 0;
     }
 
-    /** Whether a field can be named by classes of the same package, or by subclasses, but not by all others. */
+    /** Returns whether a field is a package-private or protected instance field. */
     static boolean isNear(FieldModel field) {
         return (field.access() & Opcodes.ACC_PUBLIC) == 0 && !isPrivate(field) && !field.isStatic();
     }
 
-    /** Whether a field's type leaves it open what it holds. */
+    /** Returns whether a field's declared type leaves open whether its value is tracked. */
     boolean isUncertain(FieldModel field) {
         return !field.descriptor().startsWith("[") && !isShared(field.descriptor());
     }
 
-    /** Whether a field may refer to something that cannot tell when it is changed, or leads to such. */
+    /** Returns whether a field may refer, directly or indirectly, to an object that cannot report its changes. */
     boolean hasPart(FieldModel field) {
         String descriptor = field.descriptor();
         if (!isUncertain(field)) {
@@ -96,7 +98,10 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
                 || index.find(name).filter(this::tellsItself).isEmpty();
     }
 
-    /** Whether its own code is all that can change an object. A record is not woven, so it does not tell what is taken out of it. */
+    /**
+     * Returns whether only a class's own code can change its instances. A record is not woven, so it cannot report that
+     * a mutable component was read.
+     */
     private boolean tellsItself(ClassModel type) {
         if ("java/lang/Record".equals(type.superName())) {
             return type.fields().stream().allMatch(each -> each.isStatic() || isShared(each.descriptor()));
@@ -106,7 +111,9 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
                 && type.fields().stream().filter(State::has).allMatch(FieldChoice::isPrivate);
     }
 
-    /** Whether the state of a class is fields that never change, of types that the runtime takes for values. */
+    /**
+     * Returns whether a class has state, and all of it is in final fields of types that the runtime treats as values.
+     */
     boolean hasValuesOnly(ClassModel type) {
         List<FieldModel> state = type.fields().stream().filter(State::has).toList();
         return !state.isEmpty() && state.stream().allMatch(each -> each.isFinal() && isValue(each.descriptor()));
@@ -122,7 +129,7 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
                                 .isPresent());
     }
 
-    /** Whether values of a type never change: primitives, and what is shared by its name, or as the constant of an enum. */
+    /** Returns whether values of a type are immutable: primitives, enums, and the types that are shared by name. */
     boolean isShared(String descriptor) {
         Type type = Type.getType(descriptor);
         return switch (type.getSort()) {

@@ -15,7 +15,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
-/** Tells which of the fields that code names it writes, or reads in such a way that it has in hand what may change. */
+/** Finds which of a given set of fields a class writes, or reads a mutable value from. */
 final class FieldUses extends ClassVisitor {
     private final FieldChoice types;
     private final Map<MemberReference, MemberReference> named;
@@ -23,9 +23,9 @@ final class FieldUses extends ClassVisitor {
     private final Set<String> byHandles = new HashSet<>();
 
     /**
-     * Prepares a look.
+     * Creates the visitor.
      *
-     * @param named fields as the code names them, with the declarations
+     * @param named maps the field references of the class to their declarations
      */
     FieldUses(ClassIndex index, Map<MemberReference, MemberReference> named) {
         super(OpenedClassReader.ASM_API);
@@ -33,18 +33,18 @@ final class FieldUses extends ClassVisitor {
         this.named = named;
     }
 
-    /** Looks at the code of a class. */
+    /** Analyses the code of a class. */
     FieldUses in(byte[] classFile) {
         OpenedClassReader.of(classFile).accept(this, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
         return this;
     }
 
-    /** Those of them. */
+    /** Returns the references that are used in this way, with their declarations. */
     Map<MemberReference, MemberReference> found() {
         return found;
     }
 
-    /** The names of those that the code reads or writes otherwise than by the instruction for it. */
+    /** Returns the names of the fields that the code accesses through method handle constants. */
     Set<String> byHandles() {
         return byHandles;
     }

@@ -18,8 +18,8 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds code that may use a field of the front of replicas, which has no state. The fields are private, so such code is in the nest. Only
- * {@code this} is known to be a replica, in the class and in its inner classes.
+ * Finds code that may access a field of a redundant object's proxy, which has no state. The fields are private, so such
+ * code is in the nest. Only {@code this} is known to be a replica, in the class and in its inner classes.
  */
 public final class FrontFields extends ClassVisitor {
     private final ClassModel redundant;
@@ -32,7 +32,7 @@ public final class FrontFields extends ClassVisitor {
         this.visited = redundant;
     }
 
-    /** A plan, with errors in the place of its replicas if there is such code. */
+    /** Returns the plan, with its replicas replaced by errors if there is such code. */
     public static ClassPlan checked(ClassPlan plan, byte[] classFile, ClassIndex index) {
         ClassModel type = plan.type();
         if (plan.replicas() == null || type.isWoven()) {

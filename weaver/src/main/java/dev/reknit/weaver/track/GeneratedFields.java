@@ -21,9 +21,9 @@ import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Finds the final fields that a constructor initializes from a clock or a random source. It follows such a value through
- * the statement that reads it, local variables, other fields, {@code this(…)} and the results of the application's
- * methods. For one thread.
+ * Finds the final fields that a constructor initializes from a clock or a random source. It follows such a value
+ * through the statement that reads it, local variables, other fields, {@code this(…)} and the results of the
+ * application's methods. For one thread.
  */
 final class GeneratedFields {
     private final ClassModel type;
@@ -45,7 +45,7 @@ final class GeneratedFields {
         this.isLibrary = CallGraph.ofLibraries(type);
     }
 
-    /** Returns the names of those among the saved fields of a class. */
+    /** Returns the names of the saved fields of a class that are initialized this way. */
     static Set<String> of(ClassModel type, SavedClass saved, ClassIndex index) {
         Set<String> finals = new TreeSet<>();
         for (FieldModel each : saved.fields()) {
@@ -106,10 +106,14 @@ final class GeneratedFields {
 
         private final Set<Integer> locals = new HashSet<>();
 
-        /** The types of the results since the first generated one, which show the arguments of {@code this(…)} that are. */
+        /**
+         * The result types since the first generated value. They identify the generated arguments of {@code this(…)}.
+         */
         private final Set<Type> produced = new HashSet<>();
 
-        /** The variables that the method has declared, and those of them that the current statement reads as objects. */
+        /**
+         * The variables that the method has declared, and those of them that the current statement reads as objects.
+         */
         private final Set<Integer> declared = new HashSet<>();
 
         private final Set<Integer> receivers = new HashSet<>();
@@ -166,7 +170,7 @@ final class GeneratedFields {
                 if (generated) {
                     produced.add(name.equals("<init>") ? Type.getObjectType(owner) : Type.getReturnType(descriptor));
                 }
-            } else if (!owner.startsWith("kotlin/jvm/internal/")) { // Its null checks stand within expressions.
+            } else if (!owner.startsWith("kotlin/jvm/internal/")) { // Kotlin's null checks occur within expressions.
                 generated |= RawClassFile.isPlatform(owner) && isSource(new Use(false, owner, name, descriptor));
                 endStatement();
             }

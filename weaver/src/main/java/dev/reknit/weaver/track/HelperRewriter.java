@@ -10,11 +10,12 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has one of the {@link Helpers} of journaled methods make {@link RecordedCalls}, and changes nothing else: the class gets no member and no mark. What its
- * initializer asks stays as it is, since that does not run in the same call in each process.
+ * Rewrites one of the {@link Helpers} of journaled methods to make {@link RecordedCalls}. Nothing else changes: the
+ * class gets no new member and no marker. Calls in its static initializer stay as they are, since the initializer does
+ * not run within the same journaled call in each process.
  */
 public final class HelperRewriter extends ClassVisitor {
-    /** Creates the visitor. It is to stand behind all others. */
+    /** Creates the visitor. It must be the last in the chain. */
     public HelperRewriter(ClassVisitor next) {
         super(OpenedClassReader.ASM_API, next);
     }

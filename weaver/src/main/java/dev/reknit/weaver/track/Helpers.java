@@ -24,10 +24,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the classes beside the state that journaled methods may use and that ask for the time, for chance or for the region, such as an {@code Ids.next()}
- * or the factory of a record, and has them {@linkplain HelperRewriter ask the journal}. For time and chance these are all of the {@link Application}, since
- * no analysis knows what is behind each interface. For the region, which nearly every class asks for by {@code String.format}, they are those that the
- * {@link CallGraph} reaches. Safe for use by several threads.
+ * Finds the classes outside the state that journaled methods may use and that read the time, random values, or the
+ * default locale or time zone, such as an {@code Ids.next()} or the factory of a record. They are
+ * {@linkplain HelperRewriter rewritten} to read these through the journal. For time and randomness, all classes of the
+ * {@link Application} are covered, since no analysis knows every implementation of an interface. For the locale and
+ * zone, which nearly every class reads through {@code String.format}, only the classes that the {@link CallGraph}
+ * reaches are covered. Thread-safe.
  */
 final class Helpers {
     private static final String JOURNALED = "Ldev/reknit/Journaled;";
@@ -36,7 +38,7 @@ final class Helpers {
     private final TrackingDecisions.Scope scope;
     private final Decisions decisions;
 
-    /** Those with journaled methods. */
+    /** The applications that have journaled methods. */
     private final Set<Application> applications = new CopyOnWriteArraySet<>();
 
     Helpers(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions) {
@@ -46,10 +48,10 @@ final class Helpers {
     }
 
     /**
-     * Has the helpers of a durable class be rewritten when they come.
+     * Schedules the helpers of a durable class for rewriting.
      *
-     * @param state the binary names of the classes that its state may have objects of, separated by commas
-     * @return a warning for each that asks for the time or for chance, and cannot be rewritten
+     * @param state supplies the binary names of the classes that its state may contain, separated by commas
+     * @return a warning for each helper that reads the time or random values, and cannot be rewritten
      */
     List<Problem> record(ClassModel durable, Supplier<String> state) {
         List<Use> roots = journaled(durable);
@@ -73,7 +75,10 @@ final class Helpers {
         return List.copyOf(problems.values());
     }
 
-    /** Has a class that comes now be rewritten if it asks for the time or for chance; whether it is to be. Quick where nothing is journaled. */
+    /**
+     * Schedules a newly seen class for rewriting if it reads the time or random values, and returns whether it is
+     * scheduled. Returns quickly if no method is journaled.
+     */
     boolean offer(byte[] classFile) {
         ConstantPool pool =
                 applications.isEmpty() ? null : ConstantPool.of(classFile).orElse(null);
@@ -103,14 +108,14 @@ final class Helpers {
         return new RawClassFile(classFile).hasTextBeginning(Names.RECORDED);
     }
 
-    /** What was found so far, in words that are the same for the same. */
+    /** Describes the findings so far, in a deterministic form. */
     List<String> found() {
         return Stream.concat(applications.stream().map(Application::prefix), decisions.helpers().stream())
                 .map(each -> "helper " + each)
                 .toList();
     }
 
-    /** With the bodies that an earlier build has moved them to. */
+    /** Returns the journaled methods, including the bodies that an earlier build has moved out of them. */
     private List<Use> journaled(ClassModel durable) {
         List<Use> roots = new ArrayList<>();
         for (ClassModel type : index.withSuperclasses(durable)) {
@@ -131,7 +136,7 @@ final class Helpers {
         return body.name().startsWith(Marks.PREFIX) && body.name().endsWith("$" + of.name());
     }
 
-    /** Null if the class asks the journal, or will; else why not, with the cure. */
+    /** Returns null if the class is, or will be, rewritten; otherwise the reason and the remedy. */
     private @Nullable String record(String helper, ClassModel durable) {
         byte[] classFile = index.read(helper);
         if (classFile == null || isRewritten(classFile)) {

@@ -6,17 +6,12 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Has the initializer of a class run outside of the scope that happens to need the class first. It runs once: a rollback would leave its constants empty
- * for good, and a journaled call would do more in one process than in another.
+ * Makes a static initializer run outside the scope that happens to trigger it. The initializer runs only once: a
+ * rollback would leave its constants empty permanently, and a journaled call would log more in one process than in
+ * another.
  *
- * <pre>{@code
- * UndoLog.beginInitializer();
- * try {
- *     ...                          // as it was
- * } finally {
- *     UndoLog.endInitializer();
- * }
- * }</pre>
+ * <p>The original code is wrapped in {@code try}/{@code finally}, between {@code UndoLog.beginInitializer()} and
+ * {@code UndoLog.endInitializer()}.
  */
 final class InitializerApart extends MethodVisitor {
     private final boolean hasFrames;
@@ -42,7 +37,7 @@ final class InitializerApart extends MethodVisitor {
         super.visitInsn(opcode);
     }
 
-    /** The handler is entered last, so that those of the code come first. */
+    /** The handler is registered last, so that the code's own handlers take precedence. */
     @Override
     public void visitMaxs(int maxStack, int maxLocals) {
         Label handler = new Label();

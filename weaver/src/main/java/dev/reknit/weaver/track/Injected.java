@@ -11,22 +11,26 @@ import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Classes that get no constructor for saved state. Spring takes the constructor of a component for the one to inject if reflection shows no
- * other, be it synthetic or not, so another would keep the program from starting.
+ * Identifies the classes that must not get a constructor for loading saved state. Spring injects through a component's
+ * constructor only if reflection shows no other, even a synthetic one, so an added constructor would keep the
+ * application from starting.
  *
- * <p>Durable objects need none: their own constructor makes them, and the saved state is put in. Nor do other components, which are
- * no state: what refers to one has to be ephemeral.
+ * <p>Durable objects need none: their own constructor creates them, and the saved state is then filled in. Nor do other
+ * components, which are not state: a field that refers to one must be ephemeral.
  */
 record Injected(ClassIndex index) {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
     private static final String COMPONENT = "Lorg/springframework/stereotype/Component;";
 
-    /** Whether objects of a class are made by its own constructors alone. */
+    /** Returns whether instances of a class may be created only by its own constructors. */
     boolean isOnlyMadeByItsConstructor(ClassModel type) {
         return index.annotation(type, CHECKPOINTED).isPresent() || isInjected(type, new HashSet<>());
     }
 
-    /** Whether Spring makes objects of a class, or of one that it extends, whose constructor it would have to call. */
+    /**
+     * Returns whether Spring instantiates this class or a superclass, whose constructor an added one would have to
+     * call.
+     */
     private boolean isInjected(ClassModel type, Set<String> seen) {
         boolean here = (type.access() & Opcodes.ACC_ABSTRACT) == 0
                 && hasOneToInject(type)

@@ -9,8 +9,9 @@ import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Has code show {@link dev.reknit.runtime.state.collections.IterationOrder} what it is about to go through, if that may be a hash table: what it asks for an
- * iterator, a stream or a view, and what it gives to another class as a last argument, as to {@code addAll} or {@code String.join}.
+ * Inserts calls of {@link dev.reknit.runtime.state.collections.IterationOrder} before code iterates over a possible
+ * hash table: the receiver of a call that returns an iterator, a stream or a view, and the last argument of a call to
+ * another class, such as {@code addAll} or {@code String.join}.
  */
 final class Iterations extends MethodVisitor {
     /** A copy of an object and its argument. */
@@ -43,7 +44,7 @@ final class Iterations extends MethodVisitor {
             "values",
             "entrySet");
 
-    /** The descriptors of what takes the place of methods in references. */
+    /** The descriptors of the static methods that replace method references. */
     private static final Map<String, String> REFERENCES = Map.of(
             "stream()Ljava/util/stream/Stream;", "(Ljava/util/Collection;)Ljava/util/stream/Stream;",
             "keySet()Ljava/util/Set;", "(Ljava/util/Map;)Ljava/util/Set;",
@@ -52,7 +53,10 @@ final class Iterations extends MethodVisitor {
 
     private final String type;
 
-    /** For a method of a class, whose other methods tell by themselves what they do with their arguments. */
+    /**
+     * Creates the visitor for a method of a class. Calls within that class are skipped: their targets have their own
+     * checks.
+     */
     Iterations(MethodVisitor next, String type) {
         super(OpenedClassReader.ASM_API, next);
         this.type = type;
@@ -75,7 +79,10 @@ final class Iterations extends MethodVisitor {
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
     }
 
-    /** {@code Set::stream} gets its object from code that is not woven. One that can be serialized is known by the name of its method, and stays. */
+    /**
+     * Redirects references such as {@code Set::stream}, which unwoven code invokes. A serializable reference is
+     * identified by the name of its method, so it stays.
+     */
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
         Object[] replaced = arguments;

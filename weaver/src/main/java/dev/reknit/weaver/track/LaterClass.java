@@ -9,19 +9,19 @@ import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * A class that a durable one does not know by name, since it came later or is still to come. Its objects may be made from what a store has if its
- * class file extends or implements, in one step or several, a class or interface that the durable one knows, and it is one of those that the weaver lets
- * be saved; an enum or a record need not be woven for that. Looks at class files only.
+ * Decides whether a class that is not on a durable class's allowlist may be instantiated from a store, because it was
+ * loaded later or is not loaded yet. That is allowed if it is a direct or indirect subtype of a listed type, and the
+ * weaver makes it saveable; an enum or a record need not be woven for that. Reads only class files.
  */
 record LaterClass(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions) {
     private static final int NOT_MADE = Opcodes.ACC_INTERFACE | Opcodes.ACC_ANNOTATION | Opcodes.ACC_MODULE;
     private static final int NOT_WOVEN = Opcodes.ACC_ENUM | Opcodes.ACC_RECORD;
 
     /**
-     * Whether that is so.
+     * Returns whether the class may be instantiated.
      *
      * @param name the internal name
-     * @param known the internal names that the durable class knows
+     * @param known the internal names on the durable class's allowlist
      */
     boolean mayBeMade(String name, Set<String> known) {
         if (RawClassFile.isPlatform(name) || !scope.covers(name)) {

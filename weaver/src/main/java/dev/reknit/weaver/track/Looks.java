@@ -6,18 +6,27 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Has code look at the mark of an object after it has written one of its fields, so that the object's {@link
- * dev.reknit.runtime.state.Keeper} is told of what no log knows. Which that is depends on the code: the body that runs outside of scopes logs
- * nothing; the one that runs in them logs all but what is done to objects that the running call has created, and these may be part of the
- * state by now; a constructor has one body for both, and so may a method have that writes only fields which are copied, unless its class is saved.
+ * Inserts a test of an object's mark after each write to one of its fields, so that the object's
+ * {@link dev.reknit.runtime.state.Keeper} is notified of writes that no undo log records. Which writes those are
+ * depends on the code:
  *
- * <p>Arrays and the mutable objects of the platform bear no mark. So the object that has one is told when code takes it out; of an array, only code that
- * may write to arrays, or let them out. In scopes it is told only if none is on its own durable object.
+ * <ul>
+ *   <li>The body that runs outside scopes logs nothing.
+ *   <li>The body that runs within scopes logs everything except writes to objects that the running method has created,
+ *       which may be part of the state by now.
+ *   <li>A constructor has one body for both cases. So may a method that writes only copied fields, unless its class is
+ *       saved.
+ * </ul>
  *
- * <p>A constructor also gives the object the mark that it begins with, and does not look while nobody else can have the object. Works without a branch, so no frame is needed.
+ * <p>Arrays and the JDK's mutable objects have no mark. So their holder is notified when code reads one from a field;
+ * for an array, only if that code may write to arrays or pass them on. Within scopes, the holder is notified only if no
+ * scope is open on its own durable object.
+ *
+ * <p>A constructor also sets the object's initial mark, and omits the test while the object cannot have escaped. The
+ * inserted code has no branch, so it needs no stack map frame.
  */
 final class Looks extends Operands {
-    /** The object, beside a value of two slots and what it takes to get below that. */
+    /** The extra stack slots for keeping the object below a value of two slots. */
     private static final int STACK = 2;
 
     private final OpenFields open;
@@ -28,7 +37,7 @@ final class Looks extends Operands {
     private final boolean writesArrays;
     private final Construction construction;
 
-    /** What is looked at. */
+    /** The kind of code that is rewritten. */
     enum Code {
         OUTSIDE_OF_SCOPES,
         IN_SCOPES,
@@ -38,8 +47,8 @@ final class Looks extends Operands {
     /**
      * Creates the visitor.
      *
-     * @param ofArrays whether the code may change arrays, or have others change them, without a log that knows
-     * @param writesArrays whether it may change them at all
+     * @param ofArrays whether the code may change arrays, or let other code change them, without logging that
+     * @param writesArrays whether the code may change arrays at all
      */
     Looks(MethodVisitor next, OpenFields open, Code code, boolean ofArrays, boolean writesArrays) {
         super(next, open.type().version(), code == Code.CONSTRUCTOR);
@@ -65,7 +74,7 @@ final class Looks extends Operands {
         }
     }
 
-    /** Whether the object bears a mark is seen only when the code runs. */
+    /** Whether the object has a mark is known only at run time. */
     private void useOpen(int opcode, String owner, String name, String descriptor) {
         int slots = opcode == Opcodes.PUTFIELD ? Type.getType(descriptor).getSize() : 0;
         Kind object = operand(slots);
@@ -140,14 +149,17 @@ final class Looks extends Operands {
         }
     }
 
-    /** A class of another nest may be out of sight for this one, which sees the owner that it names. */
+    /**
+     * A declaring class in another nest may be inaccessible, so the method is called through the owner that the
+     * instruction names.
+     */
     private void call(TrackedClass declaring, String owner, String name, String parameters) {
         String seen = nest.find(declaring.name()) == null ? owner : declaring.name();
         String descriptor = "(L" + declaring.name() + ";" + parameters + ")V";
         mv.visitMethodInsn(Opcodes.INVOKESTATIC, seen, name, descriptor, false);
     }
 
-    /** Nobody has an object in hand that is not constructed. */
+    /** Returns false for a {@code this} that may be uninitialized, which no other code can have seen. */
     private boolean isWhole(Kind object) {
         return construction.isComplete() || (object != Kind.SELF && object != Kind.UNKNOWN);
     }

@@ -6,7 +6,10 @@ import dev.reknit.weaver.model.RawClassFile;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Finds the classes of a nest whose objects bear a mark that a superclass has. Only one class of a hierarchy may have the field. */
+/**
+ * Finds the classes of a nest that inherit their mark field from a superclass. Only one class of a hierarchy may
+ * declare the field.
+ */
 record MarkHeirs(TrackedNest nest, NestMembers kin, ClassIndex index, Superclasses.Known tracked, Decisions decisions) {
     Set<String> find() {
         Set<String> heirs = new HashSet<>();
@@ -42,7 +45,7 @@ record MarkHeirs(TrackedNest nest, NestMembers kin, ClassIndex index, Superclass
         if (type.isWoven()) {
             return Names.isMarked(type);
         }
-        tracked.is(type.name(), heir); // has it decided about
+        tracked.is(type.name(), heir); // Forces the decision on that class.
         TrackedNest other = decisions.nest(type.name());
         return other != null && other.marks(type.name());
     }

@@ -11,8 +11,8 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes what a class needs so that its objects bear a mark, as {@link dev.reknit.runtime.state.Marked} has it. The topmost marked class of a hierarchy
- * has the field, which those below it see.
+ * Generates the members that implement {@link dev.reknit.runtime.state.Marked}. The topmost marked class of a hierarchy
+ * declares the field, and its subclasses inherit it.
  */
 final class MarkMembers {
     private static final int SEEN_BY_HEIRS =
@@ -112,7 +112,10 @@ final class MarkMembers {
         code.visitEnd();
     }
 
-    /** No other thread has the object yet, so the fence of a volatile write is spared where the class file can have a handle of the field. */
+    /**
+     * No other thread has the object yet, so a plain write through a {@code VarHandle} avoids the fence of a volatile
+     * write, if the class file version supports dynamic constants.
+     */
     private void setFirst(MethodVisitor code) {
         if (hasDynamicConstants) {
             ConstantDynamic type = new ConstantDynamic("J", "Ljava/lang/Class;", PRIMITIVE_CLASS);
@@ -129,8 +132,9 @@ final class MarkMembers {
     }
 
     /**
-     * Jumps unless the mark says that the object is watched. It is asked by way of an int: for a comparison of longs, HotSpot's compiler gives a register to
-     * the branch that is never taken, and the loop around keeps its counter in memory. Counting zeros takes one instruction, a shift and a cast two.
+     * Jumps unless the mark's watched bit is set. The test uses an int: for a comparison of longs, HotSpot's compiler
+     * reserves a register for the branch that is never taken, and the enclosing loop then keeps its counter in memory.
+     * Counting leading zeros takes one instruction; a shift and a cast take two.
      */
     private void skipUnlessWatched(MethodVisitor code, Label to) {
         code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.MARK, "J");
@@ -138,7 +142,7 @@ final class MarkMembers {
         code.visitJumpInsn(Opcodes.IFNE, to);
     }
 
-    /** The same for the bit below, which is made the sign of an int. */
+    /** Jumps unless the next lower bit is set, which is shifted into the sign of an int. */
     private void skipUnlessAsked(MethodVisitor code, Label to) {
         code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.MARK, "J");
         code.visitIntInsn(Opcodes.BIPUSH, ASKED_BIT - (Integer.SIZE - 1));

@@ -13,7 +13,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what a tracked class needs to save its fields and to put them back. */
+/** Generates the members with which a tracked class saves its fields to the undo log, and restores them. */
 final class Members {
     private static final int HIDDEN_FIELD = Opcodes.ACC_PRIVATE | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;
     private static final int CALLED_BY_LOG = Opcodes.ACC_PUBLIC | Opcodes.ACC_SYNTHETIC;
@@ -187,7 +187,10 @@ final class Members {
         end(code, Opcodes.RETURN, 3, 2);
     }
 
-    /** Unless the object was saved already: the entry holds the fields in their order; the stamp is set when it counts. */
+    /**
+     * Generates the method that logs the fields in declaration order, unless the object is already saved. The stamp is
+     * set only after the entry is complete.
+     */
     private void save() {
         int access = Opcodes.ACC_PRIVATE | CALLED_BY_NEST;
         MethodVisitor code = method(access, Names.SAVE, "(" + self + Names.LOG_DESCRIPTOR + ")V");

@@ -1,8 +1,8 @@
 package dev.reknit.weaver.track;
 
 /**
- * A set of names of which only a hash of 64 bits is kept: a name may be taken for one that was added, once in a great
- * many. For one thread.
+ * A set of names that stores only a 64-bit hash of each, so false positives are possible but very rare. Not
+ * thread-safe.
  */
 final class NameHashes {
     private static final int LEAST = 64;
@@ -44,7 +44,7 @@ final class NameHashes {
         return isNew;
     }
 
-    /** Where a hash is, or would be. */
+    /** Returns the slot that holds a hash, or the free slot where it belongs. */
     private static int slot(long[] slots, long hash) {
         int mask = slots.length - 1;
         int at = (int) (hash ^ hash >>> 32) & mask;
@@ -54,7 +54,10 @@ final class NameHashes {
         return at;
     }
 
-    /** The JDK's hash, which is fast from the first class on, and one of the last letters. Never 0. */
+    /**
+     * Combines {@code String.hashCode}, which is fast even early in start-up, with a hash of the last characters. Never
+     * 0.
+     */
     private static long hash(String name) {
         int ending = name.length();
         for (int i = Math.max(0, name.length() - LAST); i < name.length(); i++) {

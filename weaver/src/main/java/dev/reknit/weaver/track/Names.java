@@ -18,7 +18,7 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Marks;
 import net.bytebuddy.jar.asm.Type;
 
-/** Names in code that logs what it changes: what is added to a class, and what is called. */
+/** The names that tracking code uses: the members added to a class, and the runtime classes that it calls. */
 final class Names {
     static final String LOG = Type.getInternalName(UndoLog.class);
     static final String LOG_DESCRIPTOR = Type.getDescriptor(UndoLog.class);
@@ -77,7 +77,7 @@ final class Names {
         return has(woven, SAVEABLE, SAVEABLE_FACE);
     }
 
-    /** Earlier versions wrote the interface itself. */
+    /** Earlier versions declared the interface itself, rather than its subtype. */
     private static boolean has(ClassModel woven, String itself, String face) {
         return woven.interfaces().contains(face) || woven.interfaces().contains(itself);
     }

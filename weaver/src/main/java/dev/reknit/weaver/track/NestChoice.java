@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses, of a nest that is to be tracked, the classes whose objects log their changes, and their fields. */
+/** Selects the classes of a tracked nest whose instances log their changes, and which of their fields are logged. */
 final class NestChoice {
     private static final int NO_FIELDS_OF_ITS_OWN =
             Opcodes.ACC_INTERFACE | Opcodes.ACC_ENUM | Opcodes.ACC_RECORD | Opcodes.ACC_MODULE;
@@ -83,7 +83,7 @@ final class NestChoice {
         return make(fields, type, tracked, above.size() + 1);
     }
 
-    /** A class whose objects log their changes, as a choice of fields has it. */
+    /** Describes a tracked class, given a choice of fields. */
     static TrackedClass make(FieldChoice fields, ClassModel type, @Nullable String superclass, int level) {
         List<FieldModel> logged = fields.logged(type);
         Set<String> uncertain = logged.stream()
@@ -98,7 +98,10 @@ final class NestChoice {
         return new TrackedClass(type.name(), superclass, level, logged, copied, uncertain, parts);
     }
 
-    /** Whether the runtime shares its objects, which never change. What is extended has to be tracked for its heirs. */
+    /**
+     * Returns whether a class is immutable, so that the runtime shares its instances. A class with subclasses must be
+     * tracked for their sake.
+     */
     private boolean isValue(ClassModel type) {
         boolean extended = (type.access() & Opcodes.ACC_ABSTRACT) != 0
                 || isExtended.test(type.name())

@@ -10,9 +10,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells of a class whether it makes no use of its rights in its nest that could matter: it writes no fields of the other
- * members, reads none that hold objects, hands them no arrays and gets none from them. Then it may be unwoven, and the others
- * take it for a class outside.
+ * Tests whether a class is independent of its nest: it writes no field of another member, reads none that holds an
+ * object, and exchanges no arrays with them. Such a class may stay unwoven, and the other members treat it as a class
+ * outside the nest.
  */
 final class NestIndependence extends ClassVisitor {
     private final String name;
@@ -25,7 +25,7 @@ final class NestIndependence extends ClassVisitor {
         this.nest = nest;
     }
 
-    /** Whether a member of a nest is one. */
+    /** Returns whether a member of a nest is independent. */
     static boolean contain(NestMembers.Member member, Set<String> nest) {
         NestIndependence visitor = new NestIndependence(member.type().name(), nest);
         ClassReader reader = OpenedClassReader.of(member.classFile());

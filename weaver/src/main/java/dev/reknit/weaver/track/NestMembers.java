@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The class files of a nest.
  *
- * @param host the class that leads it
- * @param members all of them, the host among them, by internal name
+ * @param host the internal name of the nest host
+ * @param members all classes of the nest, including the host, by internal name
  */
 record NestMembers(String host, Map<String, Member> members) {
-    /** A damaged or made-up class file may claim any number. */
+    /** A bound on the members, since a damaged class file may claim any number. */
     private static final int MOST = 2_000;
 
     /** A class of the nest. */
@@ -51,7 +51,7 @@ record NestMembers(String host, Map<String, Member> members) {
         return new NestMembers(host, members);
     }
 
-    /** Old class files name the class around them, which may be in another. */
+    /** Old class files name only their enclosing class, which may itself be nested. */
     private static @Nullable String host(ClassModel type, ClassIndex index) {
         ClassModel found = type;
         for (int steps = 0; steps < MOST; steps++) {

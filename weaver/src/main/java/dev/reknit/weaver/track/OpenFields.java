@@ -9,8 +9,9 @@ import java.util.Optional;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Tells where code of a durable program uses a field that logs nothing, such as a public or an inherited one. Its object is copied or compared when it is taken
- * out of the state; but it may have come by another way, as from a transient index.
+ * Finds the accesses to fields that are not logged, such as public or inherited ones, in an application with durable
+ * state. The object that has such a field is copied or compared when it is read from the state. But code may also have
+ * obtained it along another path, such as a transient index, so these accesses need their own barriers.
  */
 record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
     /** Whether an instruction writes such a field, or reads from it something that can be changed and is no array. */
@@ -30,7 +31,7 @@ record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
                 : FieldChoice.ofPrivate(index, false).isUncertain(field);
     }
 
-    /** The same for a field of which the nest knows nothing. */
+    /** Like {@link #isUsed}, but only for fields that the nest does not describe. */
     boolean isUsedOfAnother(int opcode, String owner, String name, String descriptor) {
         return nest.holding(owner, name, descriptor) == null && isUsed(opcode, owner, name, descriptor);
     }

@@ -13,20 +13,20 @@ import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Follows code to see which objects on its stack need no barrier, because the running call of the method has
- * created them. It goes by straight lines: at each place that a jump may lead to it knows nothing. A subclass
- * that writes instructions in between sends them to {@code mv}, and leaves the stack as it was.
+ * Simulates the operand stack to find the objects that the running method has created, which need no barrier. The
+ * analysis covers straight-line code only: it forgets everything at each jump target. A subclass that inserts
+ * instructions sends them directly to {@code mv}, and must leave the stack unchanged.
  */
 abstract class Operands extends MethodVisitor {
     /** What is known of an operand. */
     enum Kind {
         /** Nothing; it may even be an object under construction. */
         UNKNOWN,
-        /** It is whole, or no object. */
+        /** An initialized object, or a primitive. */
         OTHER,
         /** The object that the constructor constructs. */
         SELF,
-        /** It has been on the stack since it was created; an array holds only what this code has put in. */
+        /** Created here, and on the stack ever since. An array holds only the elements that this code has stored. */
         FRESH,
         /** It was created here, and kept in a local variable since. */
         OWN
@@ -65,17 +65,20 @@ abstract class Operands extends MethodVisitor {
         return above < size;
     }
 
-    /** So far, only this constructor has had its object. */
+    /** Notes that the object under construction has not escaped this constructor. */
     final void hideSelf() {
         selfHidden = true;
     }
 
-    /** Whether the object was {@linkplain #hideSelf hidden}, and the code has only used its fields since, in a straight line. */
+    /**
+     * Whether the object was {@linkplain #hideSelf hidden}, and the code has only used its fields since, in a straight
+     * line.
+     */
     final boolean isSelfHidden() {
         return selfHidden;
     }
 
-    /** The uppermost slots are given to other code, or stored. */
+    /** Notes that the top slots are passed to other code, or stored. */
     private void give(int slots) {
         for (int i = 0; i < slots; i++) {
             selfHidden &= operand(i) != Kind.SELF && operand(i) != Kind.UNKNOWN;

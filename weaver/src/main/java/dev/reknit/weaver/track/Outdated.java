@@ -17,13 +17,13 @@ import java.util.function.Predicate;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Finds what was woven, or let pass, too early: by builds that weave only what changed, and by the agent where a class is loaded before the durable one
- * that is made of it. A woven class cannot be woven anew, and a durable one knows the classes that there were then, or is made of classes of which nobody
- * knew then that they are saved.
+ * Finds classes that were woven, or left unwoven, too early. That happens in incremental builds, and under the agent
+ * when a class is loaded before the durable class that contains it. A woven class cannot be woven again. So a durable
+ * class may lack newer classes on its allowlist, or contain classes that were not made saveable.
  *
- * @param passed whether a class that may be woven was let pass, by its internal name
- * @param unreachable whether a class is neither a library's nor within the reach of this weaver
- * @param library whether a class is a library's, and redo records have to restore it
+ * @param passed tests, by internal name, whether a weavable class was left unwoven
+ * @param unreachable tests whether a class belongs to no library, yet is out of this weaver's reach
+ * @param library tests whether a class belongs to a library, and redo records have to restore it
  */
 record Outdated(
         ClassIndex index,
@@ -35,9 +35,9 @@ record Outdated(
             Opcodes.ACC_INTERFACE | Opcodes.ACC_ABSTRACT | Opcodes.ACC_ENUM | Opcodes.ACC_RECORD;
 
     /**
-     * Finds it.
+     * Returns the problems of the durable class.
      *
-     * @param stored the binary names of the classes whose objects may be stored, separated by commas
+     * @param stored the binary names of the classes whose instances may be stored, separated by commas
      */
     List<Failure> find(boolean isWovenNow, String stored) {
         List<Failure> found = new ArrayList<>();

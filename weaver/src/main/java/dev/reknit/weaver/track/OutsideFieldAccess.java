@@ -20,19 +20,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fields that are neither private nor public, and the classes outside of a nest that name them.
+ * Handles package-private and protected fields that classes outside their nest access.
  *
- * <p><b>Idea.</b> Such a field is as good as a private one if every class that names it is woven to log what it does. In a build all
- * of these are known before the first is woven. So the field is <i>closed</i> if each of them <i>can</i> be woven; which they are
- * from then on, whatever becomes of their own nests. Whether a class can be is a question about it alone: it is tried out
- * with all barriers that it could ever get. Therefore no nest has to wait for a decision about another, and the order of the
- * classes does not matter.
+ * <p><b>Idea.</b> Such a field is as safe as a private one if every class that accesses it has barriers for it. In a
+ * build, all these classes are known before the first is woven. So the field is <i>closed</i> if each of them
+ * <i>can</i> be woven; from then on they must be, whatever is decided for their own nests. Whether a class can be woven
+ * depends on that class alone: it is woven on trial with every barrier that it could need. Therefore no nest waits for
+ * the decision on another, and the order of the classes does not matter.
  *
- * <p>A class that was woven by an earlier build, or another one, tells in a constant which of its fields are closed; who names one
- * of these is woven for it in any case, by an agent too. Safe for use by several threads.
+ * <p>A class from an earlier or another build lists its closed fields in a constant. Any class that accesses one of
+ * them gets barriers, also under the agent. Thread-safe.
  *
- * <p>Nests that name each other's fields are not one unit: whole packages would become one, and a single class
- * that cannot be woven would leave all of it copied.
+ * <p>Nests that access each other's fields are not merged into one unit: whole packages would merge, and a single class
+ * that cannot be woven would make all of them fall back to copying.
  */
 final class OutsideFieldAccess {
     private static final int OLDEST = TrackingDecisions.OLDEST;
@@ -50,14 +50,17 @@ final class OutsideFieldAccess {
         this.accesses = new Accesses(index);
     }
 
-    /** Looks at a class of the build. */
+    /** Adds a class of the build. */
     void add(String name, ConstantPool pool, byte[] classFile) {
         if (scope.isClosed()) {
             accesses.add(name, pool, classFile);
         }
     }
 
-    /** To be called when all classes were added; gives a text for each that writes to fields of others. */
+    /**
+     * Completes the index after all classes were added, and returns a line of text for each access to another class's
+     * field.
+     */
     Set<String> finish() {
         if (scope.isClosed()) {
             accesses.finish();
@@ -65,7 +68,7 @@ final class OutsideFieldAccess {
         return accesses.names();
     }
 
-    /** Whether a class may be woven for others, or others were woven for it; quick. */
+    /** A quick test of whether a class may need barriers for other classes, or others have barriers for it. */
     boolean mayConcern(byte[] classFile) {
         if (accesses.isEmpty()) {
             return false;
@@ -78,14 +81,17 @@ final class OutsideFieldAccess {
         return accesses.isAccessor(name) || accesses.wovenFor(name) != null;
     }
 
-    /** A class outside of a nest that was woven for a member which now is not; null if there is none. */
+    /** Returns a class outside the nest that has barriers for a member which is now unwoven, or null. */
     @Nullable
     String wovenFor(ClassModel member, NestMembers kin) {
         String other = member.isWoven() ? null : accesses.wovenFor(member.name());
         return other == null || kin.members().containsKey(other) ? null : other;
     }
 
-    /** Whether all code outside of a nest that names a field, neither private nor public, can be woven for it. */
+    /**
+     * Returns whether all code outside a nest that accesses a package-private or protected field can get barriers for
+     * it.
+     */
     boolean isClosed(ClassModel type, FieldModel field, NestMembers kin, TrackingDecisions.Plans plans) {
         if (!scope.isClosed() || !accesses.isKnown() || accesses.isByHandles(field.name())) {
             return false;
@@ -104,7 +110,7 @@ final class OutsideFieldAccess {
         return all;
     }
 
-    /** The classes that are to be woven for a nest. */
+    /** Returns the outside classes that need barriers for a nest. */
     Set<String> accessors(TrackedNest nest, NestMembers kin) {
         Set<String> all = new TreeSet<>();
         for (TrackedClass type : nest.members().values()) {
@@ -139,7 +145,7 @@ final class OutsideFieldAccess {
         }
     }
 
-    /** Whether nothing speaks against weaving a class. */
+    /** Returns whether a class is eligible for weaving. */
     static boolean canBe(
             ClassModel type, byte[] classFile, TrackingDecisions.Scope scope, TrackingDecisions.Plans plans) {
         return !type.isWoven()
@@ -153,7 +159,7 @@ final class OutsideFieldAccess {
         return new TrackedNest(Map.of(), Map.of(), Set.of(), scope.java(), others);
     }
 
-    /** The others for which a class would be woven if all of them were tracked. */
+    /** Returns the fields of other classes for which a class would need barriers if all those classes were tracked. */
     Map<MemberReference, TrackedClass> mostBarriers(ClassModel type, byte[] classFile) {
         FieldChoice all = new FieldChoice(index, false, (owner, field) -> true);
         return others(type, classFile, other -> NestChoice.make(all, other, null, 1));
@@ -173,11 +179,11 @@ final class OutsideFieldAccess {
     }
 
     /**
-     * A nest with the other classes of which the code of one member writes fields.
+     * Adds to a class's nest description the other tracked classes whose fields it accesses.
      *
      * @param own null if the class's nest is not tracked
-     * @param decide gives the nests of others; null for those that are not tracked
-     * @return null if there is nothing to log
+     * @param decide returns the nest of another class; null if that is not tracked
+     * @return null if the class has nothing to log
      */
     @Nullable
     TrackedNest around(
@@ -211,7 +217,7 @@ final class OutsideFieldAccess {
         return nest == null ? null : nest.find(other.name());
     }
 
-    /** A class as its constants tell. */
+    /** Reconstructs the description of an already woven class from its constants. */
     private @Nullable TrackedClass woven(ClassModel type) {
         Object near = type.field(Marks.NEAR).map(FieldModel::constant).orElse(null);
         if (!(near instanceof String names)) {
@@ -225,7 +231,7 @@ final class OutsideFieldAccess {
         return NestChoice.make(choice, type, null, 1).asWoven(marked, met);
     }
 
-    /** Tries whether a class can be woven with a nest and all barriers that it could get. */
+    /** Weaves a class on trial, with a nest and every barrier that it could need. */
     void tryOut(NestMembers.Member member, TrackedNest nest, TrackingDecisions.Plans plans) throws ClassFileException {
         plans.tryOut(member.type(), member.classFile(), nest.near(mostBarriers(member.type(), member.classFile())));
     }

@@ -16,17 +16,17 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The types of which checkpointed objects are made, as far as they are known by now. A class is owned if such a type is
- * among its superclasses and interfaces. Safe for use by several threads.
+ * The types known so far to occur in the state of checkpointed objects. A class is <i>owned</i> if it, or one of its
+ * supertypes, is such a type. Thread-safe.
  */
 final class OwnedTypes {
-    /** What a class implements whose objects log their changes. */
+    /** The interface of classes whose instances log their changes. */
     static final String TRACKED = "dev/reknit/runtime/state/Tracked";
 
-    /** What a class implements whose objects can be saved. */
+    /** The interface of classes whose instances can be saved. */
     static final String SAVEABLE = "dev/reknit/runtime/encoding/Saveable";
 
-    /** Types that a program has in its state; beyond that, objects are copied as they were before. */
+    /** The maximum number of owned types. Instances of further types are copied instead of tracked. */
     private static final int MOST = 20_000;
 
     private final ClassIndex index;
@@ -40,7 +40,7 @@ final class OwnedTypes {
     /**
      * Creates an empty set.
      *
-     * @param mark the interface of those that were woven before
+     * @param mark the interface that identifies classes which are already woven
      */
     OwnedTypes(ClassIndex index, String mark, LibraryClasses libraries) {
         this.libraries = libraries;
@@ -48,7 +48,7 @@ final class OwnedTypes {
         this.mark = mark;
     }
 
-    /** Adds what an object's state is made of. */
+    /** Adds the types in an object's state. */
     void add(StateTypes types) {
         if (owned.size() < MOST) {
             types.declared().forEach(this::add);
@@ -86,7 +86,7 @@ final class OwnedTypes {
         return inherited.contains(name);
     }
 
-    /** Whether a class may be owned, or one of its nest; quick where nothing is owned. */
+    /** Returns whether a class or one of its nest mates may be owned. Returns quickly if no type is owned. */
     boolean mayConcern(byte[] classFile, ClassIndex.ClassFiles near) {
         if (watched.isEmpty()) {
             return false;
@@ -153,12 +153,12 @@ final class OwnedTypes {
         return names;
     }
 
-    /** Their names, in order. */
+    /** Returns the names of the owned types, sorted. */
     Set<String> names() {
         return new TreeSet<>(owned);
     }
 
-    /** The names of those that are superclasses of owned ones. */
+    /** Returns the names of the superclasses of owned types, sorted. */
     Set<String> inherited() {
         return new TreeSet<>(inherited);
     }

@@ -18,8 +18,8 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which objects code creates for fields that are no state, as in {@code @Ephemeral List<String> log = new
- * ArrayList<>()}: such a collection stays as it is written, and keeps what a call did that is taken back.
+ * Finds the collections that are created for fields outside the state, as in {@code @Ephemeral List<String> log = new
+ * ArrayList<>()}. Such a collection stays a plain JDK collection, so a rollback does not undo its changes.
  */
 final class PlainCreations extends ClassVisitor {
     private final ClassModel type;
@@ -43,10 +43,10 @@ final class PlainCreations extends ClassVisitor {
     }
 
     /**
-     * What takes the code of a method, so that these creations pass by the visitor that replaces the others.
+     * Returns a method visitor that lets these creations bypass the visitor that replaces the others.
      *
-     * @param replacing that visitor
-     * @param next what follows it
+     * @param replacing the visitor that replaces creations
+     * @param next the visitor after it
      */
     MethodVisitor around(MethodVisitor replacing, MethodVisitor next, String method, String descriptor) {
         BitSet plain = found.get(method + descriptor);
@@ -78,7 +78,7 @@ final class PlainCreations extends ClassVisitor {
         return new Finder(name + descriptor);
     }
 
-    /** Creations by their number: the order of {@code new} in the code is the order in which a visitor sees them. */
+    /** Numbers the creations of a method in the order of their {@code new} instructions. */
     private static class Numbered extends MethodVisitor {
         private final Deque<Integer> open = new ArrayDeque<>();
         private int number;
@@ -92,13 +92,15 @@ final class PlainCreations extends ClassVisitor {
             return number++;
         }
 
-        /** The number of what is constructed; negative if it is the method's own object. */
+        /**
+         * Returns the number of the creation that a constructor call completes; negative for the method's own object.
+         */
         int constructed() {
             return open.isEmpty() ? -1 : open.pop();
         }
     }
 
-    /** Looks for constructors whose object goes into such a field at once. */
+    /** Finds the constructor calls whose result is assigned directly to such a field. */
     private final class Finder extends Numbered {
         private final String key;
         private int last = -1;
@@ -185,7 +187,7 @@ final class PlainCreations extends ClassVisitor {
         }
     }
 
-    /** Leads the creations that were found past the visitor that replaces them. */
+    /** Routes the creations that were found around the visitor that replaces them. */
     private static final class Bypass extends Numbered {
         private final MethodVisitor next;
         private final BitSet plain;

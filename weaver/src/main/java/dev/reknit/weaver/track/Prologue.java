@@ -9,7 +9,7 @@ import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Has a method begin by asking whether a scope is open, and then run its other body:
+ * Inserts the test that diverts a method to its body with barriers if a scope is open:
  *
  * <pre>{@code
  * if (UndoLog.flag() != 0) {

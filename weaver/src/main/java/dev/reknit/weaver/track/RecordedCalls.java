@@ -12,12 +12,13 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has code ask {@link dev.reknit.runtime.journal.Recorded} where it asks the platform for the time or for something random, so that a call which
- * is run again from the journal finds what it found. A call of a static method becomes that of another; a constructor without parameters becomes one
- * with a seed, or a time. Method references likewise.
+ * Redirects calls for the time, random values, and the default locale or zone to
+ * {@link dev.reknit.runtime.journal.Recorded}, so that a replayed call gets the same values as the original. A static
+ * call is replaced by another static call, and a no-argument constructor by one that takes a seed or a time. Method
+ * references are redirected in the same way.
  */
 final class RecordedCalls extends MethodVisitor {
-    /** A seed. */
+    /** The extra stack slots for a seed. */
     private static final int STACK = 2;
 
     private static final String CLOCK = "java/time/Clock";
@@ -25,7 +26,7 @@ final class RecordedCalls extends MethodVisitor {
             Set.of("java/lang/String", "java/time/ZoneId", "java/util/TimeZone", "java/util/Locale");
     private static final Map<String, String> STATIC = new HashMap<>();
 
-    /** Methods of objects; what replaces one takes the object first. */
+    /** The instance methods to replace. A replacement takes the receiver as its first argument. */
     private static final Map<String, String> VIRTUAL = Map.of(
             "java/lang/String.toUpperCase()Ljava/lang/String;", "toUpperCase",
             "java/lang/String.toLowerCase()Ljava/lang/String;", "toLowerCase",
@@ -71,10 +72,10 @@ final class RecordedCalls extends MethodVisitor {
     }
 
     /**
-     * How objects of a class are created.
+     * The replacements for creating instances of a class.
      *
-     * @param argument what gives the argument of the constructor that takes a {@code long}
-     * @param whole what creates the object, for method references
+     * @param argument the method that supplies the argument for the constructor that takes a {@code long}
+     * @param whole the factory method, for method references
      */
     private record Creation(String argument, String whole) {}
 
@@ -86,7 +87,7 @@ final class RecordedCalls extends MethodVisitor {
         STATIC.put(owner + "." + name + descriptor, by);
     }
 
-    /** Whether it has something to do with a call. */
+    /** Returns whether this visitor rewrites a call. */
     static boolean replaces(Use call) {
         if (SecureRandoms.concerns(call)) {
             return true;
@@ -99,7 +100,7 @@ final class RecordedCalls extends MethodVisitor {
                         || askedClock(Opcodes.INVOKEVIRTUAL, call.owner(), call.name(), call.descriptor()) != null);
     }
 
-    /** Whether a call that it replaces only asks for the time zone or the locale, which seldom change. */
+    /** Returns whether a rewritten call only reads the default time zone or locale, which seldom change. */
     static boolean isOfRegion(Use call) {
         return REGION.contains(call.owner());
     }
@@ -134,7 +135,7 @@ final class RecordedCalls extends MethodVisitor {
         }
     }
 
-    /** The type of the clock on top of the stack, if a call asks that for the time. */
+    /** Returns the type of the clock on top of the stack if the call reads the time from it; otherwise null. */
     private static @Nullable String askedClock(int opcode, String owner, String name, String descriptor) {
         if (opcode == Opcodes.INVOKESTATIC) {
             return name.equals("now") && owner.startsWith("java/time/") && descriptor.startsWith("(L" + CLOCK + ";)")

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Sees whether the methods of a durable class lead to writes by reflection, which no barrier tells of. */
+/** Detects whether the methods of a durable class can reach a write by reflection, which no barrier reports. */
 public final class Reflection {
     private static final Pattern WRITERS = Pattern.compile(String.join(
             "|",
@@ -25,9 +25,9 @@ public final class Reflection {
     private Reflection() {}
 
     /**
-     * Whether one is reached.
+     * Returns whether such a write is reachable.
      *
-     * @param state the binary names of the classes that its state may have objects of, separated by commas
+     * @param state the binary names of the classes that the state may contain, separated by commas
      */
     static boolean isReached(ClassIndex index, ClassModel durable, String state) {
         CodeUses code = new CodeUses(index);
@@ -42,7 +42,10 @@ public final class Reflection {
         return false;
     }
 
-    /** For a durable class whose methods lead to one, which may have kept a part from an earlier call. */
+    /**
+     * Returns the warning for a durable class that can reach such a write. The reflective code may have retained a part
+     * from an earlier call.
+     */
     public static Optional<Problem> warning(ClassModel durable, TrackedNest nest) {
         String message = "its methods lead to writes by reflection. Each checkpoint and each commit"
                 + " compares the whole state to find them; change a copy and put that in its place, or call setters";
@@ -59,12 +62,12 @@ public final class Reflection {
                         WeaveCode.WRITE_BY_REFLECTION));
     }
 
-    /** Takes the internal name of a class, and that of a method. */
+    /** Returns whether a method, given by its class's internal name and its own name, writes by reflection. */
     static boolean writes(String owner, String method) {
         return WRITERS.matcher(owner + "." + method).matches();
     }
 
-    /** With those that it inherits. */
+    /** Returns the instance methods of a class, including inherited ones. */
     private static List<Use> methods(ClassIndex index, ClassModel durable) {
         return index.withSuperclasses(durable).stream()
                 .flatMap(type -> type.methods().stream()

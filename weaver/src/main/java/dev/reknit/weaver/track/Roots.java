@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What makes a nest one that is tracked.
+ * The reasons for tracking a nest.
  *
  * @param owners its classes that are checkpointed or owned
- * @param inherited whether one is a superclass of such a class
- * @param durable whether objects of the nest outlive the process, on their own or as part of others
+ * @param inherited whether one of its classes is a superclass of such a class
+ * @param durable whether instances of the nest are durable, on their own or as parts of other objects
  */
 record Roots(List<Owner> owners, boolean inherited, boolean durable) {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
@@ -22,9 +22,9 @@ record Roots(List<Owner> owners, boolean inherited, boolean durable) {
     private static final String ATOMIC = "Ldev/reknit/Atomic;";
 
     /**
-     * A class of which the objects belong to a checkpointed object's state.
+     * A class whose instances belong to a checkpointed object's state.
      *
-     * @param methods its checkpointed ones
+     * @param methods its checkpointed methods
      */
     record Owner(Member member, List<MethodModel> methods) {}
 
@@ -53,14 +53,14 @@ record Roots(List<Owner> owners, boolean inherited, boolean durable) {
         return owners.isEmpty() && !inherited;
     }
 
-    /** What the objects of its classes are made of. */
+    /** Returns the types in the state of the nest's owners. */
     List<StateTypes> ownedBy(ClassIndex index) {
         return owners.stream()
                 .map(each -> StateTypes.of(each.member().type(), withArguments(each.methods()), index))
                 .toList();
     }
 
-    /** Those methods of which the arguments are captured, too, or written to a journal, or changed by atomic units. */
+    /** Returns the methods whose arguments are rolled back, written to a journal, or changed in a transaction. */
     static List<MethodModel> withArguments(List<MethodModel> checkpointed) {
         return checkpointed.stream()
                 .filter(each -> isWithArguments(each.annotation(CHECKPOINTED))

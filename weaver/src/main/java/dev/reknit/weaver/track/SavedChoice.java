@@ -18,9 +18,9 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses, of a nest that durable objects are made of, the classes whose objects can be saved: those whose whole state is in fields of classes
- * that can be, too. Enums and records are not among them, since they are written by name and by component; nor are classes that are declared in
- * code, whose names change when others are added before them.
+ * Selects the saveable classes of a nest that occurs in durable state: those whose entire state is in fields of
+ * saveable classes. Enums and records are excluded, since they are stored by name and by component. So are local and
+ * anonymous classes, whose names change when others are added before them.
  */
 final class SavedChoice {
     private static final int NO_OBJECTS_OF_ITS_OWN =
@@ -36,10 +36,10 @@ final class SavedChoice {
     private final Map<String, Optional<SavedClass>> chosen = new LinkedHashMap<>();
 
     /**
-     * Prepares a choice.
+     * Prepares the selection.
      *
-     * @param known tells whether objects of superclasses in other nests can be saved
-     * @param durable gives the names for {@link SavedClass#classes}
+     * @param known tests whether a superclass in another nest is saveable
+     * @param durable supplies the names for {@link SavedClass#classes}
      */
     SavedChoice(
             NestMembers kin,
@@ -105,7 +105,10 @@ final class SavedChoice {
                 : known.is(parent, heir.name());
     }
 
-    /** Whether a superclass, with those above it, has no state, and a constructor that an heir can call without anything at hand. */
+    /**
+     * Returns whether a superclass and all classes above it are stateless, and have a no-argument constructor that a
+     * subclass can call.
+     */
     private boolean isBare(String parent, ClassModel heir) {
         if (RawClassFile.isPlatform(parent)) {
             return CapturableTypes.holdsNothing(parent.replace('/', '.')) && !parent.equals("java/lang/Record");

@@ -5,15 +5,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A class whose objects can be written to a store, and made again from what was written.
+ * A class whose instances can be written to a store, and loaded from it.
  *
  * @param name the internal name
- * @param chained whether the same is true of its superclass; otherwise that has no state, and a constructor without parameters
- * @param made whether objects are made from what was written; otherwise its own constructors make them, and they are filled
- * @param fields its own part of the state, in the order in which it is written
- * @param classes the names of the classes of which the state may have objects, separated by commas, if its objects outlive the process on
- *     their own; else null
- * @param reflects whether they do, and its methods lead to writes by reflection
+ * @param chained whether its superclass is saveable too; otherwise the superclass has no state, and a no-argument
+ *     constructor
+ * @param made whether instances are created from stored data; otherwise its own constructors create them, and they are
+ *     then filled
+ * @param fields the state fields that it declares, in stored order
+ * @param classes for a durable class, the names of the classes that its state may contain, separated by commas;
+ *     otherwise null
+ * @param reflects whether it is a durable class whose methods can reach a write by reflection
  */
 public record SavedClass(
         String name,

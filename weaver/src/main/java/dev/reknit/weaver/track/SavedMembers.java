@@ -19,7 +19,7 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
-/** Writes what a class needs so that its objects can be saved, as {@link dev.reknit.runtime.encoding.Saveable} has it. */
+/** Generates the members that implement {@link dev.reknit.runtime.encoding.Saveable}. */
 final class SavedMembers {
     private static final int CALLED_BY_RUNTIME = Opcodes.ACC_PUBLIC | Opcodes.ACC_SYNTHETIC;
     private static final int CALLED_BY_HEIRS = Opcodes.ACC_PROTECTED | Opcodes.ACC_SYNTHETIC;
@@ -68,7 +68,10 @@ final class SavedMembers {
         refill();
     }
 
-    /** Lines for {@code Shape}: the class, then its fields, each with the names it had before. */
+    /**
+     * Generates the constant that {@code Shape} parses: one line for the class and one per field, each with its former
+     * names.
+     */
     private void shape() {
         StringBuilder lines = new StringBuilder(type.binaryName());
         former(lines, type.annotations());

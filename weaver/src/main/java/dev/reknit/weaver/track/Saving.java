@@ -14,10 +14,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What is known of objects that outlive the process: the types that they are made of, and what extends these. Safe for use by several
- * threads.
- */
+/** The types known to occur in durable state, and their subtypes. Thread-safe. */
 final class Saving {
     private final ClassIndex index;
     private final Decisions decisions;
@@ -40,7 +37,7 @@ final class Saving {
         return subtypes;
     }
 
-    /** A class that was woven elsewhere. */
+    /** Registers a class that is already woven. */
     void woven(ClassModel type) {
         if (Names.isSaveable(type)) {
             types.add(StateTypes.ofNames(Set.of(type.name()), Set.of()));
@@ -48,9 +45,9 @@ final class Saving {
     }
 
     /**
-     * Adds to a nest the classes that can be saved.
+     * Adds the saveable classes to a nest.
      *
-     * @param tracked has it decided about superclasses
+     * @param tracked forces the decision on superclasses
      */
     TrackedNest choose(TrackedNest nest, NestMembers kin, Superclasses.Known tracked, TrackingDecisions.Plans plans) {
         for (Member each : kin.members().values()) {
@@ -90,7 +87,7 @@ final class Saving {
         return helpers;
     }
 
-    /** What is wrong with classes that were woven before; see {@link TrackingDecisions#outdated}. */
+    /** Returns the problems with classes that were woven earlier; see {@link TrackingDecisions#outdated}. */
     List<TrackingDecisions.Failure> outdated(
             ClassModel type,
             byte[] classFile,

@@ -10,7 +10,7 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out in advance which methods would have barriers, by writing them to nowhere. */
+/** Finds the methods that need barriers, by a dry run that discards its output. */
 final class Scan extends ClassVisitor {
     private final ClassModel type;
     private final TrackedNest nest;
@@ -54,7 +54,7 @@ final class Scan extends ClassVisitor {
     public @Nullable MethodVisitor visitMethod(
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
         if (name.equals("<clinit>")) {
-            return null; // what it does is done once, and stays
+            return null; // An initializer runs once, and is never rolled back.
         }
         boolean opens = checkpointed.test(name, descriptor);
         Barriers barriers = new Barriers(

@@ -14,8 +14,8 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes of a method's code that of one with a log as its first parameter: the other local variables
- * move up by one. What belongs to the method as others see it is left out. Expects expanded frames.
+ * Converts a method's code into that of a method with the undo log as its first parameter, shifting the other local
+ * variables up by one. Annotations, parameter names and attributes are dropped. Expects expanded frames.
  */
 final class ScopedBody extends MethodVisitor {
     private final int log;

@@ -16,9 +16,9 @@ import java.util.function.Predicate;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
-/** Says what becomes of each field of a class's state, and what that costs. */
+/** Describes how each state field of a class is rolled back, and at what cost. */
 final class StateAccount {
-    /** What may hold a collection that woven code made, or is one. */
+    /** The declared types that may hold a tracked collection. */
     private static final Set<String> LOGGING = Set.of(("Collection,List,Set,SortedSet,NavigableSet,Queue,Deque,Map,"
                     + "SortedMap,NavigableMap,AbstractCollection,AbstractList,AbstractSequentialList,AbstractSet,"
                     + "AbstractQueue,AbstractMap,ArrayList,LinkedList,ArrayDeque,PriorityQueue,HashMap,LinkedHashMap,"
@@ -34,9 +34,9 @@ final class StateAccount {
     private final String when;
 
     /**
-     * Prepares an account.
+     * Creates the description.
      *
-     * @param logs whether objects of a class of the application log their changes, as far as is known
+     * @param logs tests whether instances of an application class log their changes, as far as is known
      * @param checkpointed whether the class has a checkpointed method
      */
     StateAccount(ClassIndex index, Predicate<String> logs, boolean checkpointed) {
@@ -48,7 +48,7 @@ final class StateAccount {
     }
 
     /**
-     * Of a class that is tracked.
+     * Describes the fields of a tracked class.
      *
      * @param copied the names of the fields that are copied
      */
@@ -60,9 +60,9 @@ final class StateAccount {
     }
 
     /**
-     * Of a class that is not tracked.
+     * Describes the fields of an untracked class.
      *
-     * @param why completes "since"
+     * @param why the reason, worded to follow "since"
      */
     List<StateField> ofCopied(ClassModel type, String why) {
         return type.fields().stream()
@@ -77,7 +77,7 @@ final class StateAccount {
         return field.isFinal() && isShared(field.descriptor());
     }
 
-    /** A field that is written where nobody sees it. */
+    /** Describes a field that code without barriers may write. */
     private StateField written(FieldModel field) {
         String why;
         if ((field.access() & Opcodes.ACC_PRIVATE) != 0) {
@@ -90,7 +90,7 @@ final class StateAccount {
         return new StateField(field.name(), Handling.COPIED, when + ", since " + why);
     }
 
-    /** A field whose changes are logged: what it holds is another matter. */
+    /** Describes a logged field. Its value may still need copying. */
     private StateField held(FieldModel field) {
         if (isShared(field.descriptor())) {
             return field.isFinal() ? new StateField(field.name(), Handling.SHARED, null) : tracked(field);
@@ -117,7 +117,7 @@ final class StateAccount {
         return new StateField(field.name(), Handling.TRACKED, why);
     }
 
-    /** Whether what a field of a type holds never changes, or is no state. */
+    /** Returns whether the values of a type are immutable, or not state. */
     private boolean isShared(String descriptor) {
         if (choice.isShared(descriptor)) {
             return true;

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What extends or implements what, as far as it was seen by now. Safe for use by several threads. */
+/** The direct subtypes of each type, as far as they have been seen. Thread-safe. */
 final class Subtypes {
     private final Map<String, Set<String>> byParent = new ConcurrentHashMap<>();
 
@@ -13,7 +13,7 @@ final class Subtypes {
                 .add(name);
     }
 
-    /** Those that name a class as their superclass, or as one of their interfaces. */
+    /** Returns the classes that directly extend or implement a type. */
     Set<String> of(String parent) {
         return byParent.getOrDefault(parent, Set.of());
     }

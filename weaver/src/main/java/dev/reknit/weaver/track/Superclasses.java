@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What lies above a class. */
+/** Queries about the superclasses of a class. */
 final class Superclasses {
     private final ClassIndex index;
     private final Known known;
 
-    /** Tells of superclasses in other nests. */
+    /** Answers a question about a superclass in another nest. */
     @FunctionalInterface
     interface Known {
-        /** Whether it is so of a superclass of a class; null if that cannot be known. */
+        /** Returns the answer for a superclass of the given subclass, or null if it cannot be known. */
         @Nullable
         Boolean is(String name, String heir);
     }
@@ -31,7 +31,10 @@ final class Superclasses {
         this.known = known;
     }
 
-    /** The application's superclasses of a class, nearest first; null unless all are found, and what the last of them extends has no state. */
+    /**
+     * Returns the application's superclasses of a class, nearest first. Returns null if one is not found, or the JDK
+     * class above them has state.
+     */
     @Nullable
     List<String> of(ClassModel type) {
         List<String> names = new ArrayList<>();
@@ -51,7 +54,10 @@ final class Superclasses {
         return null;
     }
 
-    /** What becomes of the objects of a class for what it extends or implements: a lock is shared, a thread refused. */
+    /**
+     * Returns the treatment that a class inherits from its supertypes: a lock is shared, for example, and a thread is
+     * rejected.
+     */
     Kind inherited(ClassModel type) {
         Set<String> seen = new HashSet<>(Set.of(type.name()));
         Deque<ClassModel> ahead = new ArrayDeque<>(List.of(type));

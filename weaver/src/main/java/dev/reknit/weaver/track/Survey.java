@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * A look at all classes of a build before the first of them is woven, so that the order in which they are woven does not
- * matter: which are checkpointed, and what extends what. For one thread.
+ * A first pass over all classes of a build, which finds the checkpointed classes and the subtypes of each type. It
+ * makes the result independent of the order in which classes are woven. Not thread-safe.
  */
 public final class Survey {
     private final OwnedTypes types;
@@ -26,7 +26,7 @@ public final class Survey {
     private final ClassIndex index;
     private final Predicate<byte[]> mayBeCheckpointed;
 
-    /** Find the helpers of each durable class, once it is known what extends what. */
+    /** Tasks that find the helpers of each durable class, once all subtypes are known. */
     private final List<Runnable> helpers = new ArrayList<>();
 
     Survey(
@@ -44,7 +44,7 @@ public final class Survey {
         this.mayBeCheckpointed = mayBeCheckpointed;
     }
 
-    /** Looks at a class; one that cannot be read is left out. Tells whether it is checkpointed. */
+    /** Adds a class, and returns whether it is checkpointed. An unreadable class is skipped. */
     public boolean add(byte[] classFile) {
         Optional<ConstantPool> pool = ConstantPool.of(classFile);
         String name = pool.map(ConstantPool::name).orElse(null);
@@ -61,7 +61,7 @@ public final class Survey {
         return mayBeCheckpointed.test(classFile) && addIfCheckpointed(classFile);
     }
 
-    /** Looks at a class that will not be woven, but may write fields of those that will. */
+    /** Adds a class that will not be woven, but may write fields of classes that will. */
     public void addExcluded(byte[] classFile) {
         ConstantPool.of(classFile).ifPresent(pool -> {
             String name = pool.name();
@@ -93,9 +93,10 @@ public final class Survey {
     }
 
     /**
-     * Follows what is owned to its subclasses, and what those own; to be called when all classes were added.
+     * Computes the closure of the owned types over subclasses and fields. Call this after all classes were added.
      *
-     * @return the names of all, with their superclasses; and the helpers of journaled methods and what writes to fields of other classes, in other words than names
+     * @return the names of the owned types and their superclasses, plus descriptions of the helpers of journaled
+     *     methods and of the accesses to other classes' fields
      */
     public Set<String> finish() {
         follow(types);

@@ -59,7 +59,7 @@ record TouchBarriers(MethodVisitor code, int log) {
         return next;
     }
 
-    /** The object on top of the stack is new. */
+    /** Writes the barrier that marks the object on top of the stack as new. */
     void created() {
         code.visitInsn(Opcodes.DUP);
         call("created", OBJECT, "V");

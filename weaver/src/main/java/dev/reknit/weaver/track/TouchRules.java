@@ -29,7 +29,7 @@ final class TouchRules {
             dev/reknit/runtime/encoding/ConstructorValues
             """);
 
-    /** Their methods that write to an argument all the same. */
+    /** The methods of those classes that nevertheless write to an argument. */
     private static final List<String> NOT_HARMLESS = words("appendReplacement appendTail formatTo");
 
     private static final List<String> CURSORS =
@@ -111,9 +111,9 @@ final class TouchRules {
         NONE,
         WRITING,
         CALLING,
-        /** To code that may have barriers, as its class shows at run time. */
+        /** The argument is passed to code that may have barriers; its class decides at run time. */
         PASSING,
-        /** To code that has none. */
+        /** The argument is passed to code without barriers. */
         ESCAPING,
         CALLBACK,
         /** A supplier of the collection that a collector fills. */

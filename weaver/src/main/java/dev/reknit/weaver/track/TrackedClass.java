@@ -7,18 +7,20 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A class whose objects log the changes of their fields.
+ * A class whose instances log the changes of their fields.
  *
  * @param name the internal name
- * @param trackedSuperclass the nearest superclass that is tracked, too, by its internal name; null if there is none
- * @param level how many superclasses it has; 1 for one that extends {@code Object}
- * @param logged the fields of the state that code which does not log it can neither write nor, where they are
- *     {@code uncertain}, read; in the order in which they are saved, final ones among them
- * @param copied the other fields of the state
- * @param uncertain the names of those logged fields that may refer to objects which do not log their changes
- * @param parts the names of the fields that may refer to something which cannot tell when it is changed, or leads to such
- * @param marked whether its objects bear marks; those of classes that were woven before there were marks do not
- * @param met whether it has the method that tells of parts which are taken out; earlier versions gave none to a class with only collections
+ * @param trackedSuperclass the internal name of the nearest tracked superclass; null if there is none
+ * @param level the number of its superclasses; 1 for a class that extends {@code Object}
+ * @param logged the state fields that only code with barriers can write or, if they are {@code uncertain}, read; in
+ *     saved order, including final ones
+ * @param copied the other state fields
+ * @param uncertain the names of the logged fields that may refer to untracked objects
+ * @param parts the names of the fields that may refer, directly or indirectly, to an object that cannot report its
+ *     changes
+ * @param marked whether its instances have marks; classes woven by the earliest versions have none
+ * @param met whether it has the method that reports exposed parts; earlier versions omitted it from a class that has
+ *     only collections
  */
 public record TrackedClass(
         String name,
@@ -31,7 +33,7 @@ public record TrackedClass(
         boolean marked,
         boolean met) {
 
-    /** One that this version weaves. */
+    /** Describes a class that this version weaves. */
     TrackedClass(
             String name,
             @Nullable String trackedSuperclass,
@@ -44,8 +46,8 @@ public record TrackedClass(
     }
 
     /**
-     * Those logged fields that classes outside the nest can name, and of which it matters if these do not log what they do: final
-     * ones of numbers and the like are not among them.
+     * Returns the logged fields that classes outside the nest can access, and need barriers for. Final fields of
+     * immutable types are excluded.
      */
     List<FieldModel> near() {
         return logged.stream()
@@ -54,7 +56,7 @@ public record TrackedClass(
                 .toList();
     }
 
-    /** The access of a method that whoever can name a logged field can call. */
+    /** Returns the access flags that make a generated method callable by every class that can access a logged field. */
     int calledByWriters() {
         boolean inherited = near().stream().anyMatch(each -> (each.access() & Opcodes.ACC_PROTECTED) != 0);
         return Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC | (inherited ? Opcodes.ACC_PROTECTED : 0);
@@ -78,7 +80,7 @@ public record TrackedClass(
         return find(logged, field, descriptor) != null || find(copied, field, descriptor) != null;
     }
 
-    /** Whether a field of the state refers to something that cannot tell when it is changed. */
+    /** Returns whether a state field may refer to an object that cannot report its changes. */
     boolean hasParts() {
         return !parts.isEmpty();
     }
@@ -92,7 +94,7 @@ public record TrackedClass(
         return null;
     }
 
-    /** The same, as it was woven before. */
+    /** Returns this description for a class that an earlier build has woven. */
     TrackedClass asWoven(boolean hasMarks, boolean hasMet) {
         return new TrackedClass(
                 name, trackedSuperclass, level, logged, copied, uncertain, parts, hasMarks, hasMarks && hasMet);

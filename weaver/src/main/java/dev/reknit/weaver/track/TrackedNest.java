@@ -7,15 +7,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The classes that have access to each other's private members, and are tracked together.
+ * A group of classes that can access each other's private members, and are therefore tracked together.
  *
- * @param members those whose objects log their changes, by internal name; enums, records and interfaces of the nest are
- *     not among them, though their code, too, logs what it changes
- * @param saved those whose objects can be saved; none where no object of the nest outlives the process
- * @param java the lowest version of Java that the woven classes will run on, as far as it is known beyond what their class files say
- * @param heirs those of both kinds whose objects bear the mark that a superclass has; the others have it themselves
- * @param near the classes of other nests of which code of this one writes fields, or reads what they hold, and logs that; by the
- *     field as that code names it
+ * @param members the classes whose instances log their changes, by internal name; enums, records and interfaces are
+ *     excluded, although their code has barriers too
+ * @param saved the saveable classes; empty if no instance of the nest is durable
+ * @param heirs the tracked or saveable classes that inherit their mark field; the others declare it
+ * @param java the lowest Java version that the woven classes will run on, if it is known to be higher than their class
+ *     file version
+ * @param near the tracked classes of other nests whose fields this nest accesses with barriers, by field reference
  */
 public record TrackedNest(
         Map<String, TrackedClass> members,
@@ -23,22 +23,22 @@ public record TrackedNest(
         Set<String> heirs,
         int java,
         Map<MemberReference, TrackedClass> near) {
-    /** One that runs on any version that its class files allow. */
+    /** Creates a nest that runs on any Java version that its class files allow. */
     public TrackedNest(Map<String, TrackedClass> members, Set<String> heirs) {
         this(members, Map.of(), heirs, 0, Map.of());
     }
 
-    /** The same, with classes that can be saved. */
+    /** Returns a copy with these saveable classes. */
     TrackedNest with(Map<String, SavedClass> others) {
         return new TrackedNest(members, others, heirs, java, near);
     }
 
-    /** The same, with classes of other nests. */
+    /** Returns a copy with these classes of other nests. */
     TrackedNest near(Map<MemberReference, TrackedClass> others) {
         return new TrackedNest(members, saved, heirs, java, others);
     }
 
-    /** The same, with what is known of superclasses. */
+    /** Returns a copy with these classes that inherit their mark. */
     TrackedNest heirs(Set<String> known) {
         return new TrackedNest(members, saved, known, java, near);
     }
@@ -58,19 +58,22 @@ public record TrackedNest(
         return members.containsKey(internalName) || saved.containsKey(internalName);
     }
 
-    /** The class that declares a field which is named by it or one of its subclasses; null if the field is not logged. */
+    /**
+     * Returns the class that declares a logged field, given the owner that an instruction names; null if the field is
+     * not logged.
+     */
     @Nullable
     TrackedClass declaring(String owner, String field, String descriptor) {
         return declaring(owner, field, descriptor, each -> each.field(field, descriptor) != null);
     }
 
-    /** The same for a field that is written after the object is constructed, whether it is logged or not. */
+    /** Like {@link #declaring(String, String, String)}, for any non-final state field, logged or not. */
     @Nullable
     TrackedClass writing(String owner, String field, String descriptor) {
         return declaring(owner, field, descriptor, each -> each.writes(field, descriptor));
     }
 
-    /** The same for any field of the state. */
+    /** Like {@link #declaring(String, String, String)}, for any state field. */
     @Nullable
     TrackedClass holding(String owner, String field, String descriptor) {
         return declaring(owner, field, descriptor, each -> each.holds(field, descriptor));

@@ -20,21 +20,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which classes of one class loader, or of one build, are tracked. A nest is tracked as a whole or not at all,
- * since its classes write each other's fields: if one of its classes has a checkpointed method, or is of a type that a
- * checkpointed object is made of. That is learned from class to class; a class that was let pass before its turn came
- * stays as it is for ever, and its nest with it, unless it makes no use of what the nest allows it. Each decision is made once. Whatever is decided, what is
- * not tracked is copied. Safe for use by several threads.
+ * since its classes write each other's fields. It is tracked if one of its classes has a checkpointed method, or has a
+ * type that occurs in a checkpointed object's state.
  *
- * <p>All classes of a nest are woven on trial before the decision is made: one that turned out to be too large
- * later would leave the others wrong. To read the nested classes of every class would cost programs without
- * checkpoints 0.1 ms a class. To weave a class once more when its owner comes is impossible, since a loaded class
- * gets no fields.
+ * <p>Those types are discovered class by class. A class that was left unwoven before its owner was seen stays unwoven,
+ * and so does its nest, unless the class is {@linkplain NestIndependence independent} of it. Each decision is made
+ * once. Objects that are not tracked are copied. Thread-safe.
+ *
+ * <p>All classes of a nest are woven on trial before the decision: if one turned out to be too large later, the others
+ * would already be woven wrongly. Reading the nested classes of every class in advance would cost applications without
+ * checkpoints 0.1 ms per class. Weaving a class again when its owner appears is impossible, since fields cannot be
+ * added to a loaded class.
  */
 public final class TrackingDecisions {
-    /** What code names that logs what it changes. */
+    /** The class that all code with barriers refers to. */
     private static final String LOG = "dev/reknit/runtime/state/UndoLog";
 
-    /** Older classes name classes by text, and have no constants for them. */
+    /** The oldest supported class file version. Older versions have no class constants. */
     static final int OLDEST = Opcodes.V1_5;
 
     private final ClassIndex index;
@@ -46,24 +48,24 @@ public final class TrackingDecisions {
     private final Saving saving;
     private final OutsideFieldAccess neighbours;
 
-    /** Which classes there are to decide about. */
+    /** The set of classes that the decisions cover. */
     public interface Scope {
         /** Whether a class is woven at all, by its internal name: it is not excluded. */
         boolean covers(String name);
 
         /**
-         * Whether a class that has not come yet is one of this class loader or build for certain, so that what is decided
-         * about it holds.
+         * Returns whether a class that has not been seen yet certainly belongs to this class loader or build, so that a
+         * decision on it will take effect.
          *
-         * @param heir a class that extends it, which is one
+         * @param heir a subclass that is known to belong to it
          */
         default boolean isOwn(String name, String heir) {
             return covers(name);
         }
 
         /**
-         * Whether all code is in the survey that can write fields of the survey's classes which are neither private nor public. For
-         * what cannot be known, subclasses of other builds, other provision is made.
+         * Returns whether the survey includes all code that can write package-private or protected fields of its
+         * classes. Subclasses in other builds cannot be known, and are handled separately.
          */
         default boolean isClosed() {
             return false;
@@ -74,7 +76,10 @@ public final class TrackingDecisions {
             return covers(name) ? "" : "elsewhere";
         }
 
-        /** The lowest version of Java that the classes will run on, as far as it is known beyond what their class files say. */
+        /**
+         * Returns the lowest Java version that the classes will run on, if it is known to be higher than their class
+         * file version.
+         */
         default int java() {
             return 0;
         }
@@ -87,7 +92,7 @@ public final class TrackingDecisions {
      */
     public record Failure(Severity severity, String why) {}
 
-    /** What is asked about classes; called by the thread that asks for a decision. */
+    /** Supplies the weaving plans of classes. Called on the thread that requests a decision. */
     public interface Plans {
         /** The methods that are checkpointed, or journaled, by an annotation or a rule of their own. */
         List<MethodModel> checkpointed(ClassModel type, byte[] classFile);
@@ -108,7 +113,7 @@ public final class TrackingDecisions {
         void tryOut(ClassModel type, byte[] classFile, TrackedNest nest);
     }
 
-    /** Creates what decides about the classes that an index finds. */
+    /** Creates the decisions for the classes that an index finds, within a scope. */
     public TrackingDecisions(ClassIndex index, Scope scope) {
         this.index = index;
         this.scope = scope;
@@ -125,9 +130,10 @@ public final class TrackingDecisions {
     }
 
     /**
-     * Whether a class may be of a tracked nest, or a helper of journaled methods, though it does not mention Reknit; quick where nothing is tracked.
+     * Returns whether a class that does not mention Reknit may belong to a tracked nest, or be a helper of journaled
+     * methods. Returns quickly if nothing is tracked.
      *
-     * @param near where class files of supertypes are looked for first
+     * @param near the first place to search for the class files of supertypes
      */
     public boolean mayConcern(byte[] classFile, ClassIndex.ClassFiles near) {
         return types.mayConcern(classFile, near)
@@ -135,17 +141,20 @@ public final class TrackingDecisions {
                 || saving.helpers().offer(classFile);
     }
 
-    /** Lets a class pass, which stays as it is; false if it is of a tracked nest by now, and must be woven. */
+    /** Records that a class stays unwoven. Returns false if it now belongs to a tracked nest, and must be woven. */
     public boolean letPass(String name) {
         return decisions.letPass(name);
     }
 
-    /** Why a class is not tracked though it should; null if there is no such reason. */
+    /** Returns the reason why a class that should be tracked is not, or null. */
     public @Nullable Failure failure(String name) {
         return decisions.failure(name);
     }
 
-    /** A class that was woven elsewhere: its subclasses are owned if it is tracked, and its superclasses stay as they are. */
+    /**
+     * Registers a class that is already woven. If it is tracked, its subclasses are owned, and its untracked
+     * superclasses stay unwoven.
+     */
     public void woven(ClassModel type) {
         saving.woven(type);
         if (!Names.isTracked(type)) {
@@ -164,17 +173,17 @@ public final class TrackingDecisions {
     }
 
     /**
-     * Begins a look at classes that are all known before the first is woven.
+     * Begins a survey, for a build in which all classes are known before the first is woven.
      *
-     * @param mayBeCheckpointed whether a class file may have a checkpointed method; quick
+     * @param mayBeCheckpointed a quick test of whether a class file may have a checkpointed method
      */
     public Survey survey(Plans plans, Predicate<byte[]> mayBeCheckpointed) {
         return new Survey(types, saving, neighbours, plans, index, mayBeCheckpointed);
     }
 
     /**
-     * The nest of a class, as it is tracked; null if it is not. The class is to be woven with it, or {@linkplain #letPass let
-     * pass}.
+     * Returns the tracked nest of a class, or null if it is not tracked. The caller must weave the class with that
+     * nest, or else {@linkplain #letPass leave it unwoven}.
      */
     public @Nullable TrackedNest nest(ClassModel type, byte[] classFile, Plans plans) {
         boolean unused = saving.helpers().offer(classFile);
@@ -246,7 +255,7 @@ public final class TrackingDecisions {
         return whole.heirs(new MarkHeirs(whole, kin, index, tracked, decisions).find());
     }
 
-    /** A class that was woven to log what it changes in others of its nest, which now are not woven; null if there is none. */
+    /** Returns the problem if a class has barriers for members of the nest that are now unwoven; otherwise null. */
     private @Nullable String tornFrom(NestMembers kin) {
         for (Member each : kin.members().values()) {
             boolean woven = each.type().isWoven() && new RawClassFile(each.classFile()).hasTextBeginning(LOG);
@@ -259,7 +268,7 @@ public final class TrackingDecisions {
         return null;
     }
 
-    /** A class that was let pass, but makes no use of what the nest allows it. */
+    /** Returns whether a member was left unwoven, and is independent of its nest. */
     private boolean isStranger(Member member, NestMembers kin) {
         return decisions.hasPassed(member.type().name())
                 && !member.type().isWoven()
@@ -291,56 +300,67 @@ public final class TrackingDecisions {
     }
 
     /**
-     * What is wrong with classes that were woven before, of which the state of a durable class's objects may have objects.
+     * Returns the problems with earlier woven classes that a durable class's state may contain.
      *
-     * @param nest how the class is tracked; null if it was woven before itself
+     * @param nest the class's tracked nest; null if the class itself was woven earlier
      */
     public List<Failure> outdated(
             ClassModel type, byte[] classFile, @Nullable TrackedNest nest, Plans plans, boolean logsEffects) {
         return saving.outdated(type, classFile, nest, plans, scope, logsEffects);
     }
 
-    /** Decides that the {@link Helpers} of a durable class ask the journal for time and chance; warns of those that cannot. */
+    /**
+     * Schedules the {@link Helpers} of a durable class for rewriting, and returns warnings for those that cannot be
+     * rewritten.
+     */
     public List<Problem> recordHelpers(ClassModel durable, byte[] classFile, Plans plans) {
         return saving.recordHelpers(durable, classFile, plans);
     }
 
-    /** Whether a class is one of those, by its internal name. To be asked when it was let pass, or its nest is known. */
+    /**
+     * Returns whether a class, given by internal name, is such a helper. Call this only after the class was left
+     * unwoven, or its nest is known.
+     */
     public boolean isHelper(String name) {
         return decisions.isHelper(name);
     }
 
     /**
-     * Whether objects of a class that a durable one does not know by name may be made from what a store has; looks at class files only.
+     * Returns whether a class that is not on a durable class's allowlist may be instantiated from a store. Reads only
+     * class files.
      *
      * @param name the internal name
-     * @param known the internal names that it knows
+     * @param known the internal names on the allowlist
      */
     public boolean mayBeMade(String name, Set<String> known) {
         return new LaterClass(index, scope, decisions).mayBeMade(name, known);
     }
 
-    /** Why objects of a class that is durable cannot be saved, as a clause; after it was decided so. */
+    /** Returns a clause that explains why a durable class was found not to be saveable. */
     public String whyNotSaved(ClassModel type) {
         return accounts.whyNotSaved(type);
     }
 
     /**
-     * What becomes of each field of a class's state; empty for a class that is neither tracked nor checkpointed.
+     * Describes how each state field of a class is rolled back; empty for a class that is neither tracked nor
+     * checkpointed.
      *
-     * @param nest how it is tracked; null if it is not, or was woven before
+     * @param nest its tracked nest; null if it is untracked, or was woven earlier
      * @param checkpointed whether it has a checkpointed method
      */
     public List<StateField> account(ClassModel type, @Nullable TrackedNest nest, boolean checkpointed) {
         return accounts.of(type, nest, checkpointed);
     }
 
-    /** What becomes of each field of a checkpointed class where nothing is tracked. */
+    /** Describes how each field of a checkpointed class is rolled back when tracking is switched off. */
     public static List<StateField> accountWithout(ClassModel type, ClassIndex index) {
         return new StateAccount(index, name -> false, true).ofCopied(type, "tracking is switched off");
     }
 
-    /** Whether a superclass is tracked; what is decided about it now holds when it comes. Null if that cannot be known. */
+    /**
+     * Returns whether a superclass is tracked, and fixes that decision for when it is woven. Returns null if that
+     * cannot be known.
+     */
     private @Nullable Boolean isTracked(String name, String heir, boolean durable, Plans plans, Set<String> underway) {
         ClassModel type = index.find(name).orElse(null);
         if (type == null) {

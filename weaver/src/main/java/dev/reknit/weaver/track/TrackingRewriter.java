@@ -25,17 +25,18 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the code of one class of a nest log what it changes while a scope is open, so that it can be
- * taken back. A method that may have something to log gets two bodies: its own, which runs outside of scopes and is
- * as fast as it was, and one with {@linkplain Barriers barriers}; the method begins by asking which it is to be
- * ({@link Prologue}). A constructor has one body, since it cannot hand on the object before it is constructed, and
- * each barrier asks. Whatever no log knows of is seen by the mark of the object ({@link Looks}). In all of them, JDK collections are created as ones that log their own changes ({@link
- * Creations}). A class whose objects are tracked also learns to save its fields ({@link Members}).
+ * Rewrites one class of a nest to log its changes while a scope is open, so that they can be rolled back.
  *
- * <p>A class initializer gets no barriers: it runs once, and what it did is not taken back.
+ * <p>A method that may have something to log gets two bodies: the original, which runs outside scopes at its former
+ * speed, and one with {@linkplain Barriers barriers}. A {@link Prologue} selects between them. A constructor has only
+ * one body, since it cannot pass on an unconstructed object; each of its barriers looks up the log. Writes that no log
+ * records are detected through the object's mark ({@link Looks}). All bodies create tracked collections instead of the
+ * JDK's ({@link Creations}). A tracked class also gets the members that save and restore its fields ({@link Members}).
+ *
+ * <p>A class initializer gets no barriers: it runs once, and is never rolled back.
  */
 public final class TrackingRewriter extends ClassVisitor {
-    /** What a method can have at most, with its object. */
+    /** The JVM's limit on the argument slots of a method, including the receiver. */
     private static final int MOST_ARGUMENTS = 255;
 
     private final ClassReader classFile;
@@ -54,15 +55,16 @@ public final class TrackingRewriter extends ClassVisitor {
     private final Set<String> named = new HashSet<>();
 
     /**
-     * Creates the visitor. It is to stand before the one that moves guarded methods.
+     * Creates the visitor. It must precede the one that moves guarded methods.
      *
-     * @param next takes the changed class
-     * @param classFile what will be visited; it is read three times more, since the first instruction of a method depends on
-     *     what follows
-     * @param type the same, read whole
-     * @param index finds what the class calls
-     * @param checkpointed tells by name and descriptor for which methods scopes are opened
-     * @throws ClassFileException if the class would become too large, as later when it is written; the class can be woven without this
+     * @param next receives the rewritten class
+     * @param classFile the class to visit; it is read three more times, since the first instruction of a method depends
+     *     on the rest
+     * @param type the complete model of that class
+     * @param index finds the classes that it calls
+     * @param checkpointed tests, by name and descriptor, whether a method opens a scope
+     * @throws ClassFileException if the class would become too large, which may also be thrown later while it is
+     *     written; the class can still be woven without tracking
      */
     public TrackingRewriter(
             ClassVisitor next,
@@ -89,7 +91,10 @@ public final class TrackingRewriter extends ClassVisitor {
         classFile.accept(scan, 0);
     }
 
-    /** Creates the visitor in front of the one that moves guarded methods, whose checkpointed ones then call the bodies that log. */
+    /**
+     * Creates the visitor in front of the one that moves guarded methods, and makes checkpointed methods call the
+     * bodies with barriers.
+     */
     public static ClassVisitor before(
             ClassRewriter next, ClassReader classFile, ClassModel type, TrackedNest nest, ClassIndex index) {
         TrackingRewriter tracking = new TrackingRewriter(next, classFile, type, nest, index, next::opensScopes);
@@ -103,7 +108,7 @@ public final class TrackingRewriter extends ClassVisitor {
         return tracking;
     }
 
-    /** The body of a method that logs what it changes; null if the method has no such body. */
+    /** Returns a method's body with barriers, or null if it has none. */
     private @Nullable LoggingBody loggingBody(MethodModel method) {
         return scan.find(method.name(), method.descriptor()) == null
                 ? null
@@ -170,7 +175,7 @@ public final class TrackingRewriter extends ClassVisitor {
         return new Prologue(code, type, method, found.line());
     }
 
-    /** Where objects outlive the process, time and chance come from the journal, or go into it; and it matters which orders calls meet. */
+    /** In a nest with durable state, routes time and randomness through the journal, and reports iteration orders. */
     private MethodVisitor recorded(MethodVisitor next, String name, String descriptor) {
         MethodVisitor bridged = bridges.around(next, name, descriptor);
         return nest.saved().isEmpty()
@@ -251,7 +256,7 @@ public final class TrackingRewriter extends ClassVisitor {
         }
     }
 
-    /** Writes the second bodies. */
+    /** Writes the bodies with barriers. */
     private final class ScopedBodies extends ClassVisitor {
         ScopedBodies() {
             super(OpenedClassReader.ASM_API);

@@ -18,13 +18,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what a collection has that its copy has not, by identity: elements, keys, and values. A collection that logs its changes would have told of
- * each of these, too, and perhaps of more; so if two processes tell of equally many, they tell of the same.
+ * Finds the elements, keys and values that were added to a collection since it was copied, by identity. A tracked
+ * collection would have reported each of these too, and perhaps more. So if two processes report equally many
+ * additions, they report the same ones.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Additions {
-    /** Exactly these: to read them runs no code of the application, and they are not made for several threads. */
+    /**
+     * The supported classes, without subclasses. Reading them runs no application code, and they are not thread-safe.
+     */
     private static final Set<Class<?>> PLAIN = Set.of(
             ArrayList.class,
             LinkedList.class,
@@ -38,13 +41,13 @@ public final class Additions {
             TreeMap.class,
             EnumMap.class);
 
-    /** How far it looks for the place where both go on in the same way. */
+    /** How far to look ahead for the position from which the copy and the collection match again. */
     private static final int MOST_SKIPPED = 8;
 
     private final Contents before;
     private final Contents now;
 
-    /** What is not matched yet: the values of the copy by their keys, and the places of the collection. */
+    /** The unmatched entries: the copy's values by key, and (in {@code come}) the collection's positions. */
     private final Map<@Nullable Object, List<@Nullable Object>> gone = new IdentityHashMap<>(4);
 
     private final List<Integer> come = new ArrayList<>();
@@ -54,12 +57,12 @@ public final class Additions {
         now = new Contents(copy.anew());
     }
 
-    /** Whether an object is a collection of the platform that is not made for several threads, and that no woven code has constructed. */
+    /** Returns whether an object is an ordinary JDK collection: not thread-safe, and not replaced by a tracked one. */
     public static boolean isPlainCollection(Object object) {
         return PLAIN.contains(object.getClass());
     }
 
-    /** Tells what an object has got since it was copied, if it is such a collection. */
+    /** Reports the additions to an object since it was copied, if it is a plain collection. */
     static void tell(Saved<?, ?> copy, WrittenValues to) {
         if (isPlainCollection(copy.object()) && (copy.asksOthers() || !copy.holds())) {
             Additions additions = new Additions(copy);
@@ -68,7 +71,7 @@ public final class Additions {
         }
     }
 
-    /** Goes through both side by side, which is enough for nearly all and asks for no hash. */
+    /** Iterates over both in parallel, which matches nearly all entries without hashing. */
     private void match() {
         int old = 0;
         int at = 0;
@@ -87,7 +90,7 @@ public final class Additions {
         }
     }
 
-    /** A guess, for a place where the two differ. */
+    /** Guesses whether a mismatch is an insertion rather than a removal. */
     private boolean isAdded(int old, int at) {
         for (int skipped = 1; skipped <= MOST_SKIPPED; skipped++) {
             if (isSame(old + skipped, at)) {

@@ -12,7 +12,7 @@ import java.lang.reflect.Method;
  * @hidden Internal; not part of the API.
  */
 public final class AlternateScope implements StandInScope {
-    /** For the runtime, which knows it by name. */
+    /** Creates an instance. The runtime loads this class by name. */
     public AlternateScope() {}
 
     @Override

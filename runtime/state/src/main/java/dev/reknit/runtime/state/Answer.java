@@ -1,20 +1,26 @@
 package dev.reknit.runtime.state;
 
 /**
- * What the caller of a method learns of the calls that others have made on its object before.
+ * How a method's outcome may depend on earlier calls on its object that are not yet durable.
  *
  * @hidden Internal; not part of the API.
  */
 public enum Answer {
-    /** It must not rest on one that is not safe: the call has failed, is atomic, or its method has a {@code @Checkpointed} of its own. */
+    /**
+     * The outcome may depend only on durable calls: the call failed, is atomic, or its method has its own
+     * {@code @Checkpointed}.
+     */
     SAFE,
 
-    /** It is as safe as the method's own entry in the journal, or as the call that it is an attempt of. */
+    /** The outcome is as durable as the method's own journal record, or as the call of which it is an attempt. */
     JOURNALED,
 
-    /** A method returns something that is checkpointed only since its class is. It has not asked to wait. */
+    /**
+     * The method returns a value, and is checkpointed only because its class is. It has not asked to wait for
+     * durability.
+     */
     VALUE,
 
-    /** The same, but it returns nothing. */
+    /** Like {@link #VALUE}, for a method that returns nothing. */
     VOID
 }

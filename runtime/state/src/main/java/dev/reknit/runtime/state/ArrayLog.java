@@ -5,8 +5,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What woven code calls before it writes to an array, or hands one to code that is not woven. An
- * array or an index for which the write itself will throw is passed over.
+ * The write barriers for arrays. Woven code calls them before it writes to an array, or passes one to unwoven code. An
+ * array or index for which the write itself will throw is ignored.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -14,15 +14,15 @@ public final class ArrayLog {
     static final Undo ELEMENT = new ElementUndo();
     static final Undo WHOLE = new WholeUndo();
 
-    /** To look for the changes in a longer array would take many times as long as it took to copy it. */
+    /** The longest array that is compared with its copy. Comparing takes many times as long as copying. */
     private static final int MOST_COMPARED = 1 << 12;
 
-    /** Logging and committing one element takes about as long as copying and comparing so many. */
+    /** Logging and committing one element takes about as long as copying and comparing this many. */
     private static final int ELEMENT_COST = 256;
 
     private ArrayLog() {}
 
-    /** Before {@code array[index] = ...}, of whatever type. */
+    /** Called before {@code array[index] = ...}, for any element type. */
     public static void write(@Nullable Object array, int index, UndoLog log) {
         if (array == null || log.arrays().isSaved(array, log.scopeEpoch())) {
             return;
@@ -34,7 +34,7 @@ public final class ArrayLog {
         save(array, index, log, log.arrays().element(array, length, log.scopeEpoch()));
     }
 
-    /** Before {@code System.arraycopy} and the like write to a range. */
+    /** Called before {@code System.arraycopy} or a similar method writes to a range. */
     public static void write(@Nullable Object array, int from, int count, UndoLog log) {
         if (array == null || !array.getClass().isArray() || log.arrays().isSaved(array, log.scopeEpoch())) {
             return;
@@ -43,7 +43,7 @@ public final class ArrayLog {
         if (from < 0 || count <= 0 || count > length - from) {
             return;
         }
-        // The hash of a command depends on the kind of entry, and has to stay that of stored commands.
+        // The hash of a command depends on the kind of entry, and must match the hashes of stored commands.
         if (count > 4 && (count > length / ELEMENT_COST || log.isInRepeatable())) {
             all(array, log);
         } else {
@@ -53,7 +53,7 @@ public final class ArrayLog {
         }
     }
 
-    /** Before code that is not woven may write to the array, or to what it holds. */
+    /** Called before unwoven code may write to the array or to its elements. */
     public static void all(@Nullable Object array, UndoLog log) {
         if (array == null || !array.getClass().isArray() || Array.getLength(array) == 0) {
             return;
@@ -85,7 +85,7 @@ public final class ArrayLog {
         }
     }
 
-    /** The same as {@link #write(Object, int, UndoLog)}, where the log is not at hand, as in constructors. */
+    /** Like {@link #write(Object, int, UndoLog)}, for callers that do not have the log, such as constructors. */
     public static void write(@Nullable Object array, int index) {
         UndoLog log = UndoLog.current();
         if (log != null) {
@@ -93,7 +93,7 @@ public final class ArrayLog {
         }
     }
 
-    /** The same as {@link #all(Object, UndoLog)}. */
+    /** Like {@link #all(Object, UndoLog)}, for callers that do not have the log. */
     public static void all(@Nullable Object array) {
         UndoLog log = UndoLog.current();
         if (log != null) {
@@ -101,7 +101,7 @@ public final class ArrayLog {
         }
     }
 
-    /** The same as {@link #arraycopy(Object, int, Object, int, int, UndoLog)}. */
+    /** Like {@link #arraycopy(Object, int, Object, int, int, UndoLog)}, for callers that do not have the log. */
     public static void arraycopy(Object from, int at, Object to, int toAt, int count) {
         UndoLog log = UndoLog.current();
         if (log != null) {
@@ -142,7 +142,7 @@ public final class ArrayLog {
         log.arrays().copied(array);
     }
 
-    /** Tells what an element is now. */
+    /** Reports the current value of an element. */
     static void tell(Object array, int index, WrittenValues to) {
         if (to.follows(array)) {
             element(array, index, to);
@@ -151,7 +151,7 @@ public final class ArrayLog {
         }
     }
 
-    /** Tells the elements that differ from those of a copy. */
+    /** Reports the elements that differ from a copy. */
     static void tell(Object array, Object before, WrittenValues to) {
         int length = Array.getLength(array);
         if (length > MOST_COMPARED || !to.follows(array)) {

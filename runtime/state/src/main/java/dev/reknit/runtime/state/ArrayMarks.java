@@ -6,27 +6,27 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which arrays a thread has written to in its scopes, and how often. Elements are logged one by one
- * until the entries take as much memory as a copy, then the array is copied: so the cost is that of the writes,
- * and never more than a few times that of a copy.
+ * Counts the writes to each array in a thread's open scopes. Elements are logged one by one until the entries take as
+ * much memory as a copy; then the array is copied. So the cost is proportional to the writes, and at most a few times
+ * that of a copy.
  */
 final class ArrayMarks {
-    /** Up to so many elements a copy is cheaper than to count. */
+    /** An array of up to this many elements is copied at once, which is cheaper than counting. */
     private static final int SMALL = 32;
 
-    /** For more arrays than that the table is not kept: to clear it takes time for each place that it has. */
+    /** A table with more arrays is replaced instead of cleared, because clearing costs time for each slot. */
     private static final int KEPT = 64;
 
-    /** The memory that the entry of an element takes, in bytes, about. */
+    /** The approximate size of an element's entry, in bytes. */
     private static final int ENTRY = 32;
 
     private final UndoLog log;
     private IdentityHashMap<Object, Mark> marks = new IdentityHashMap<>();
 
-    /** Those of which so many elements were logged that a copy takes no more. */
+    /** The arrays whose element entries take as much memory as a copy. */
     private final ArrayList<Object> spent = new ArrayList<>(0);
 
-    /** The array that was written last, if it is saved as a whole; and in which scope. */
+    /** The array that was written last, if it has a full copy; {@code wholeIn} is the epoch of that scope. */
     private @Nullable Object whole;
 
     private long wholeIn;
@@ -43,16 +43,16 @@ final class ArrayMarks {
         /** How many elements may be logged one by one. */
         final int budget;
 
-        /** How many were. */
+        /** How many elements have been logged. */
         int elements;
 
-        /** The epoch in which the array was copied; the highest if it was not. */
+        /** The epoch in which the array was copied, or {@code Long.MAX_VALUE}. */
         long copiedIn = Long.MAX_VALUE;
 
-        /** Of a scope around that one; null if there is none. */
+        /** The mark of the same array in an enclosing scope, or null. */
         final @Nullable Mark outer;
 
-        /** In which scope other code was given the array, and so what it held; 0 if in none. */
+        /** The epoch in which the array and its elements were passed to unwoven code, or 0. */
         long letOut;
 
         Mark(long epoch, int budget, @Nullable Mark outer) {
@@ -78,7 +78,7 @@ final class ArrayMarks {
         WHOLE
     }
 
-    /** Whether nothing need be saved any more; the quick answer. */
+    /** The fast path: returns true if the array is known to have a full copy in this epoch. */
     boolean isSaved(Object array, long epoch) {
         return array == whole && epoch == wholeIn;
     }
@@ -120,14 +120,16 @@ final class ArrayMarks {
         return Save.WHOLE;
     }
 
-    /** Notes that a copy of the array, for which was asked last, is in the log. */
+    /** Notes that the log now has a full copy of the array. */
     void copied(Object array) {
         Mark mark = Objects.requireNonNull(marks.get(array));
         mark.copiedIn = log.scopeEpoch();
         remember(array, mark.epoch);
     }
 
-    /** Notes that other code is given the array; returns whether for the first time with what it holds. */
+    /**
+     * Notes that the array is passed to unwoven code. Returns whether this is the first time with its current elements.
+     */
     boolean letOut(Object array, long epoch) {
         Mark mark = mark(array, epoch, 0);
         boolean first = mark.letOut != epoch;
@@ -135,22 +137,22 @@ final class ArrayMarks {
         return first;
     }
 
-    /** Notes that elements were put into an array of which nobody knows where they are from. */
+    /** Notes that an array has received elements of unknown origin, which may not have been copied. */
     void filled(Object array) {
         for (Mark each = marks.get(array); each != null; each = each.outer) {
             each.letOut = 0;
         }
     }
 
-    /** How often an array, or an element of one, was saved so far. */
+    /** Returns the number of entries that were made for arrays and their elements. */
     int saved() {
         return saved;
     }
 
     /**
-     * Gives what is in the log of an array for the innermost scope, which ends, to the scope around it.
+     * Transfers an array's mark from the innermost scope, which is ending, to the enclosing scope.
      *
-     * @return whether that one has an older copy
+     * @return whether the enclosing scope has an older copy
      */
     boolean handOver(Object array, long toEpoch) {
         Mark mark = marks.get(array);
@@ -168,8 +170,8 @@ final class ArrayMarks {
     }
 
     /**
-     * Saves the arrays of which as many elements were logged as may be, call by call, as a whole for the scope
-     * that they were handed to. In the calls themselves, what is logged does not depend on what is around them.
+     * Makes full copies, for the enclosing scope, of the arrays whose element budget nested calls have used up. This
+     * happens between the calls, so that the entries of a call do not depend on its enclosing scopes.
      */
     void saveSpent() {
         while (!spent.isEmpty()) {
@@ -207,7 +209,7 @@ final class ArrayMarks {
         return mark;
     }
 
-    /** The next write is looked at, also if its array is saved. */
+    /** Disables the fast path for the next write, even if its array is saved. */
     void forgetLast() {
         whole = null;
     }

@@ -1,16 +1,15 @@
 package dev.reknit.runtime.state;
 
 /**
- * What becomes of instances of a class when the state of an object is captured, as far as the
- * class's name tells. Read from the same table as capturing itself, so that the weaver refuses what
- * would fail.
+ * Classifies types, by name, by how their instances are copied for rollback. It uses the same table as the runtime, so
+ * that the weaver rejects the types that would fail at run time.
  *
  * @hidden Internal; not part of the API.
  */
 public final class CapturableTypes {
     private CapturableTypes() {}
 
-    /** What becomes of instances. */
+    /** How the instances of a type are treated. */
     public enum Kind {
         /**
          * The reference is kept: they are immutable, or not part of the state, such as locks and
@@ -21,14 +20,14 @@ public final class CapturableTypes {
         CAPTURED,
         /** They, and instances of any subclass, cannot be captured. */
         REFUSED,
-        /** To be told by looking into the class, or at run time. */
+        /** Depends on the fields of the class, or on the instance at run time. */
         UNKNOWN
     }
 
     /**
-     * An answer.
+     * The classification of a type.
      *
-     * @param reason why it is refused, to follow "it is a X, "; empty otherwise
+     * @param reason why the type is rejected, worded to follow "it is a X, "; otherwise empty
      */
     public record Verdict(Kind kind, String reason) {
         static final Verdict UNKNOWN = new Verdict(Kind.UNKNOWN, "");
@@ -74,7 +73,10 @@ public final class CapturableTypes {
         return Libraries.packagesOf(name, separator);
     }
 
-    /** Returns whether a class is neither woven nor in the application's packages, so that its transient fields are state. */
+    /**
+     * Returns whether a class is neither woven nor in the application's packages, so that its transient fields are
+     * state.
+     */
     public static boolean isLibrary(Class<?> type) {
         return Libraries.isLibrary(type);
     }

@@ -11,9 +11,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over everything that is reachable from some objects and saves it. Breadth first, so that
- * the path in a message is a shortest one; with a queue, so that a long list does not overflow the
- * stack. What cannot be captured ends the walk, or is remembered with its path, and the rest is saved.
+ * Traverses and copies everything that is reachable from a set of roots. The traversal is breadth-first, so that an
+ * error message shows a shortest path and a long list does not overflow the stack. An object that cannot be copied
+ * either fails the capture, or is recorded with its path while the rest is copied.
  */
 final class Capture implements Codec.References {
     private final CaptureLayouts layouts;
@@ -33,7 +33,7 @@ final class Capture implements Codec.References {
     /** Whether the call is on a durable object, whose state excludes a container's beans. */
     private boolean durable;
 
-    /** Where the contents are whose references are being taken; null for a root. */
+    /** The path of the object whose references are being followed; null for a root. */
     private @Nullable ObjectPath place;
 
     /** Whether those references are behind a transient field, where an object that cannot be captured is skipped. */
@@ -42,10 +42,10 @@ final class Capture implements Codec.References {
     private record Found(Object object, ObjectPath place, CaptureLayout layout, boolean optional) {}
 
     /**
-     * Begins a walk.
+     * Begins a traversal.
      *
-     * @param seen what was saved already; what is saved now is added
-     * @param refuses whether it is to fail if there is something that cannot be captured
+     * @param seen the objects that are already saved; newly saved objects are added
+     * @param refuses whether to fail if an object cannot be captured
      */
     Capture(CaptureLayouts layouts, Set<Object> seen, boolean refuses) {
         this.layouts = layouts;
@@ -53,17 +53,14 @@ final class Capture implements Codec.References {
         this.refuses = refuses;
     }
 
-    /**
-     * The object of the call: looked into even if it is of a kind that is shared elsewhere, such as
-     * an enum constant.
-     */
+    /** Adds the receiver as a root. Its fields are copied even if its type is normally shared, such as an enum. */
     void root(Object self) {
         InstanceLock lock = self instanceof Tracked tracked ? tracked.reknit$lock() : null;
         durable = lock != null && lock.listener() != null;
         take(self, self.getClass(), layouts.inside(self.getClass()));
     }
 
-    /** Another object to begin at. */
+    /** Adds another root. */
     void root(@Nullable Object object, String name) {
         if (object != null) {
             take(object, name, layouts.of(object.getClass()));
@@ -71,9 +68,9 @@ final class Capture implements Codec.References {
     }
 
     /**
-     * Walks, and gives the snapshot.
+     * Runs the traversal, and returns the snapshot.
      *
-     * @throws StateCaptureException if there is something that cannot be captured, and it refuses that
+     * @throws StateCaptureException if an object cannot be captured and {@code refuses} is set
      */
     GraphSnapshot finish() {
         boolean whole = false;
@@ -92,7 +89,7 @@ final class Capture implements Codec.References {
         }
     }
 
-    /** Tells of the largest collection that was saved, if it is large. */
+    /** Reports the largest copied collection, if it is large. */
     void tell(Site site) {
         if (largest != null) {
             LargeCopies.tell(site, largest, largestSize);

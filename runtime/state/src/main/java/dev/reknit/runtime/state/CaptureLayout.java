@@ -4,14 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the instances of a class consist of: parts to be saved, none for a class that is shared; or
+ * How the instances of a class are copied: the codecs that save their contents (none for a shared class), or the reason
  * why they cannot be captured. Immutable.
  *
- * @param refusal what the class is and how to mend it, to follow "it is a X, "; null if it can be
- *     captured
+ * @param refusal the problem and its remedy, worded to follow "it is a X, "; null if the class can be captured
  */
 record CaptureLayout(List<Codec<?, ?>> parts, @Nullable String refusal) {
-    /** Of a class whose instances do not change, or are not part of the state. */
+    /** The layout of a class whose instances are immutable, or not part of the state. */
     static final CaptureLayout SHARED = new CaptureLayout(List.of(), null);
 
     static CaptureLayout refused(String reason) {

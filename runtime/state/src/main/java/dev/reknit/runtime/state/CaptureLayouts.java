@@ -12,10 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 
-/**
- * The layouts of classes, as far as one woven class may look into them. Safe for use by several
- * threads.
- */
+/** A cache of class layouts, computed with the access rights of one woven class. Thread-safe. */
 final class CaptureLayouts {
     private static final MethodHandles.Lookup OWN = MethodHandles.lookup();
 
@@ -24,9 +21,9 @@ final class CaptureLayouts {
     private final ClassValue<CaptureLayout> inside = remember(this::dissect);
 
     /**
-     * Creates an empty collection.
+     * Creates an empty cache.
      *
-     * @param woven the rights of the woven class, for modules that are not open to this one
+     * @param woven the lookup of the woven class, for modules that are not open to this one
      */
     CaptureLayouts(MethodHandles.Lookup woven) {
         this.woven = woven;
@@ -42,15 +39,12 @@ final class CaptureLayouts {
         };
     }
 
-    /** The layout of a class that an instance of was reached. */
+    /** Returns the layout for an object that the traversal has reached. */
     CaptureLayout of(Class<?> type) {
         return reached.get(type);
     }
 
-    /**
-     * The layout of the class of a checkpointed object: never shared because of what kind of class
-     * it is.
-     */
+    /** Returns the layout for the receiver of a call, whose fields are copied even if its type is normally shared. */
     CaptureLayout inside(Class<?> type) {
         return inside.get(type);
     }
@@ -77,9 +71,7 @@ final class CaptureLayouts {
         };
     }
 
-    /**
-     * A class of the application: its fields, and what the class of the JDK that it extends holds.
-     */
+    /** Returns the layout of an application class: its fields, and the contents of the JDK class that it extends. */
     private CaptureLayout dissect(Class<?> type) {
         try {
             return parts(type);

@@ -3,19 +3,19 @@ package dev.reknit.runtime.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is told which objects were changed.
+ * Receives the objects that were changed.
  *
  * @hidden Internal; not part of the API.
  */
 public interface ChangedObjects {
     /**
-     * Anything of an object may have changed.
+     * Reports that anything in an object may have changed.
      *
-     * @param object an {@link Undo} where it is not known which object
+     * @param object the object, or the {@link Undo} of an entry whose object is unknown
      */
     void changed(Object object);
 
-    /** What a map has for a key, or whether a set has an element, may have changed. */
+    /** Reports that the mapping of one key, or the presence of one set element, may have changed. */
     void changed(Object collection, @Nullable Object key);
 
     /** One element of an array may have changed. */
@@ -23,12 +23,14 @@ public interface ChangedObjects {
         changed(array);
     }
 
-    /** An object was copied, since it may be changed without a word; whether it was, is to be found out by comparing. */
+    /**
+     * Reports that an object was copied because it cannot log its changes. Only a comparison shows whether it changed.
+     */
     default void copied(Object object) {
         changed(object);
     }
 
-    /** The same for all that were copied at one time. */
+    /** Like {@link #copied(Object)}, for all objects of one snapshot. */
     default void copied(Several all) {
         all.forEach(this::copied);
     }
@@ -38,7 +40,10 @@ public interface ChangedObjects {
         changed(part);
     }
 
-    /** Such code has changed an object that is either outside of the state, or a part that no checkpoint has yet. */
+    /**
+     * Code without barriers has changed an object that is outside the state, or is a part that no checkpoint contains
+     * yet.
+     */
     default void touchedUnknown() {}
 
     /** An array was copied, since it was written or given to other code. */

@@ -6,7 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 
 /**
- * Gives a class that was woven after it was loaded its checkpoint gates; see {@link CallSites}.
+ * Bootstraps the checkpoint gates of a class that was woven after it was loaded; see {@link CallSites}.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

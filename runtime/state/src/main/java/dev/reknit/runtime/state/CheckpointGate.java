@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The guard of one {@link dev.reknit.Checkpointed} method: a constant of the woven class. What is
- * left of the method is, in the language it was written in,
+ * The guard of one {@link dev.reknit.Checkpointed} method: a constant of the woven class. In source form, the woven
+ * method is:
  *
  * <pre>{@code
  * Scope scope = GATE.open(this, null);
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Calls on one object exclude each other from {@code open} to the end of the scope, as if the
  * method were {@code synchronized} on a lock of its own; a virtual thread that waits is not pinned.
- * As there, waiting does not end by an interrupt. Of two threads that enter two objects in opposite
- * order one is told, by a {@link dev.reknit.CheckpointDeadlockException}.
+ * As with a monitor, an interrupt does not end the wait. If two threads enter two objects in opposite order, one of
+ * them gets a {@link dev.reknit.CheckpointDeadlockException}.
  *
  * <p>A method that returns a stage is guarded until it returns, not until the stage completes.
  *
@@ -45,7 +45,7 @@ public final class CheckpointGate {
     private final String name;
     private final String descriptor;
 
-    /** Null until the first call, empty where the method cannot be guarded. */
+    /** Null until the first call; empty if the method cannot be guarded. */
     private volatile @Nullable Optional<CheckpointPlan> linked;
 
     private CheckpointGate(MethodHandles.Lookup lookup, String name, String descriptor) {
@@ -55,8 +55,8 @@ public final class CheckpointGate {
     }
 
     /**
-     * Creates the guard of a method. Called by the initializer of a woven class, so it does next to
-     * nothing.
+     * Creates the guard of a method. The initializer of a woven class calls this, so linking is deferred to the first
+     * call.
      *
      * @param lookup the woven class and its rights
      * @param name the method's name
@@ -66,7 +66,10 @@ public final class CheckpointGate {
         return new CheckpointGate(lookup, name, descriptor);
     }
 
-    /** Creates a guard for attempts within a call of a method, which any failure takes back, whatever the method's annotations say. */
+    /**
+     * Creates a guard for the individual attempts of a call. Every failure rolls an attempt back, regardless of the
+     * method's annotations.
+     */
     public static CheckpointGate ofAttempts(
             MethodHandles.Lookup lookup, String name, String descriptor, boolean withArguments) {
         CheckpointGate gate = of(lookup, name, descriptor);
@@ -84,12 +87,12 @@ public final class CheckpointGate {
     /**
      * Waits until no other thread is in a checkpointed method of the object, and opens a scope.
      *
-     * @param self the object; a call without one is not guarded
-     * @param arguments the arguments, if they are to be restored as well, or the body does not {@linkplain UndoLog#meet tell
-     *     the log} what it is given; else null
-     * @throws dev.reknit.StateCaptureException if there is something that cannot be captured;
-     *     nothing has changed, and the body must not run
-     * @throws dev.reknit.CheckpointDeadlockException if the object would never be free
+     * @param self the receiver; a call without one is not guarded
+     * @param arguments the arguments, if they are rolled back as well or the body does not {@linkplain UndoLog#meet
+     *     report them} to the log; otherwise null
+     * @throws dev.reknit.StateCaptureException if an object cannot be captured; nothing has changed, and the body must
+     *     not run
+     * @throws dev.reknit.CheckpointDeadlockException if waiting would deadlock
      */
     public Scope open(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
         Optional<CheckpointPlan> known = linked;
@@ -100,15 +103,16 @@ public final class CheckpointGate {
     }
 
     /**
-     * Opens a scope around a call of an atomic method.
+     * Opens a scope around a call of an atomic method. If this throws, nothing has changed, and the body must not run.
      *
-     * @param self the object; null if the method is static
-     * @param arguments the arguments, of which the durable ones are locked; may be null if none is an object
-     * @param unit the one that this thread is {@linkplain HeldLocks#current in}, or a new one, which ends with this call
-     * @throws dev.reknit.StateCaptureException if there is something that cannot be captured; nothing has changed, and the body must not run
-     * @throws dev.reknit.CheckpointDeadlockException if one of the objects would never be free; the same
-     * @throws dev.reknit.LockTimeoutException if one of them was not free in time; the same
-     * @throws IllegalStateException if it is called within a checkpointed method that is not atomic; the same
+     * @param self the receiver; null if the method is static
+     * @param arguments the arguments, of which the durable ones are locked; may be null if all are primitives
+     * @param unit this thread's {@linkplain HeldLocks#current current} transaction, or a new one that ends with this
+     *     call
+     * @throws dev.reknit.StateCaptureException if an object cannot be captured
+     * @throws dev.reknit.CheckpointDeadlockException if waiting for an object would deadlock
+     * @throws dev.reknit.LockTimeoutException if an object was not released in time
+     * @throws IllegalStateException if called within a checkpointed method that is not atomic
      */
     public Scope open(@Nullable Object self, @Nullable Object @Nullable [] arguments, HeldLocks unit) {
         Optional<CheckpointPlan> known = linked;
@@ -118,7 +122,7 @@ public final class CheckpointGate {
         return known.isEmpty() ? Scope.UNGUARDED : LogScope.open(known.get(), self, arguments, unit);
     }
 
-    /** Where the method is, for messages. */
+    /** Returns the method's location, for messages. */
     public Site site() {
         Optional<CheckpointPlan> known = linked;
         if (known == null) {
@@ -130,10 +134,11 @@ public final class CheckpointGate {
     }
 
     /**
-     * Called before {@link #open} where the object's monitor is taken in between, as it is by methods that do all they do with it: waits until no other
-     * thread is in a checkpointed method of the object. While it waits here, it can be told that it would wait for ever.
+     * Waits until no other thread is in a checkpointed method of the object. A method that takes the object's monitor
+     * before {@link #open} calls this first, because a deadlock can be reported to a thread that waits here, but not to
+     * one that is blocked on a monitor.
      *
-     * @throws dev.reknit.CheckpointDeadlockException if the object would never be free; the monitor must not be taken
+     * @throws dev.reknit.CheckpointDeadlockException if waiting would deadlock; the monitor must not be taken then
      */
     public void approach(Object self) {
         InstanceLock lock = InstanceLock.of(self);

@@ -17,15 +17,15 @@ import java.lang.reflect.Modifier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the annotations of a checkpointed method say. Immutable.
+ * The resolved settings of a checkpointed method. Immutable.
  *
- * <p>A result that {@code @Retry(on = ...)} or {@code @Redundant(accept = ...)} rejects restores the state, too:
- * the next attempt has to find what the call found.
+ * <p>A result that {@code @Retry(on = ...)} or {@code @Redundant(accept = ...)} rejects also causes a rollback, so that
+ * the next attempt starts from the same state as the first.
  *
- * @param restoring which failures restore
- * @param rejects which results do
- * @param arguments whether the arguments are restored as well
- * @param answer of a call that returns
+ * @param restoring the failures that cause a rollback
+ * @param rejects the results that cause a rollback
+ * @param arguments whether the arguments are rolled back as well
+ * @param answer the durability that a normal return requires
  * @param lockNanos how long an atomic method waits for the lock of an object
  */
 record CheckpointPlan(
@@ -37,10 +37,10 @@ record CheckpointPlan(
         long lockNanos,
         CaptureLayouts layouts) {
     /**
-     * Reads the annotations. An atomic or journaled call that throws has not happened, whatever it threw, and whoever may make it.
+     * Reads the annotations. An atomic or journaled call is rolled back for every exception, regardless of its caller.
      *
-     * @throws IllegalStateException if the method is not there, static, or not annotated
-     * @throws IllegalArgumentException if an annotation names a test that is not there
+     * @throws IllegalStateException if the method is missing, static, or not annotated
+     * @throws IllegalArgumentException if an annotation names a predicate that does not exist
      */
     static CheckpointPlan link(MethodHandles.Lookup lookup, String name, String descriptor) {
         GuardedMethod method = GuardedMethod.find(lookup, name, descriptor);
@@ -100,7 +100,7 @@ record CheckpointPlan(
         return name.isEmpty() ? null : method.resultTest(attribute, name);
     }
 
-    /** Where it is, for events. */
+    /** Returns the method's location, for events. */
     Site site() {
         return method.site();
     }

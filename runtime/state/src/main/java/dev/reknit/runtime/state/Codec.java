@@ -3,14 +3,14 @@ package dev.reknit.runtime.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the contents of one family of types are saved, and put back into the same object. What is
- * saved has references to other objects, not copies; those objects are saved on their own.
+ * Saves the contents of one family of types, and restores them into the same object. Saved contents hold references to
+ * other objects, not copies; those objects are saved separately.
  *
- * @param <T> the type whose contents these are
- * @param <S> what is saved; never changed
+ * @param <T> the type whose contents are saved
+ * @param <S> the saved contents, which are never modified
  */
 abstract class Codec<T, S> {
-    /** Saves the contents. What this throws means that they cannot be captured. */
+    /** Saves the contents. An exception means that they cannot be captured. */
     abstract S read(T object) throws Throwable;
 
     /**
@@ -21,37 +21,34 @@ abstract class Codec<T, S> {
      */
     abstract boolean holds(T object, S saved, boolean written) throws Throwable;
 
-    /** Puts the contents back, as much of them as possible before something is thrown. */
+    /** Restores the contents, or as much of them as possible if an exception occurs. */
     abstract void write(T object, S saved) throws Throwable;
 
-    /**
-     * Has a table find its keys again whose hash is another one by now; false if there was nothing to
-     * do.
-     */
+    /** Rehashes a table in which the hash codes of keys have changed. Returns false if that was unnecessary. */
     boolean settle(T object) throws Throwable {
         return false;
     }
 
-    /** Tells of the fields that differ from the saved contents, if these are fields. */
+    /** Reports the fields that differ from the saved contents, if this codec saves fields. */
     void tellReplaced(T object, S saved, WrittenValues to) throws Throwable {}
 
-    /** Names the objects that the contents refer to. */
+    /** Enumerates the objects that the contents refer to. */
     void references(S saved, References to) {}
 
     /**
-     * Whether {@link #holds} or {@link #write} asks other objects for hash, order or contents;
-     * these should be restored before.
+     * Returns whether {@link #holds} or {@link #write} depends on the hash codes, order or contents of other objects,
+     * which should then be restored first.
      */
     boolean asksOthers() {
         return false;
     }
 
-    /** Takes the objects that contents refer to. */
+    /** Receives the objects that saved contents refer to. */
     interface References {
-        /** One in a field. */
+        /** Receives the value of a field. */
         void field(@Nullable Object target, String name);
 
-        /** One in a sequence. */
+        /** Receives an element of a sequence. */
         void element(@Nullable Object target, int index);
 
         /** A key of a map, and its value. */

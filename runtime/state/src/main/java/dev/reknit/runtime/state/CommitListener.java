@@ -5,87 +5,105 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is told of what checkpointed calls on one object changed.
+ * Is notified of the changes that checkpointed calls make to one object.
  *
  * @hidden Internal; not part of the API.
  */
 public interface CommitListener {
     /**
-     * A call on the object that is not within another one on it has ended and logged something, and its changes stand, unless a
-     * scope around it on another object takes them back. Called with the object's lock held, on the thread of the call. Does not throw.
+     * Called when an outermost call on the object has ended with entries in the undo log. Its changes are final, unless
+     * an enclosing scope on another object rolls them back. Runs on the calling thread, with the object's lock held.
+     * Must not throw.
      *
-     * @param log has the entries of the call, and of calls around it
-     * @param from where those of the call begin, for {@link UndoLog#changedSince}
-     * @param settled whether there is no such scope; otherwise {@link #settled} is called when the last of them has ended
+     * @param log contains the entries of the call, and of enclosing calls
+     * @param from the position of the call's first entry, for {@link UndoLog#changedSince}
+     * @param settled true if there is no enclosing scope; otherwise {@link #settled} is called when the last one has
+     *     ended
      */
     void committed(UndoLog log, int from, boolean settled);
 
     /**
-     * The same for a {@linkplain UndoLog#beginRepeatable repeatable} call within another one on the object. That one will tell of its changes again.
+     * Like {@link #committed}, for a {@linkplain UndoLog#beginRepeatable replayable} call that is nested in another
+     * call on the object. The outer call will report these changes again.
      *
-     * @param settled whether no scope on another object is around these
+     * @param settled true if no scope on another object encloses the calls
      */
     default void committedWithin(UndoLog log, int from, boolean settled) {}
 
     /**
-     * A call on the object goes on, and a repeatable one within it may meet what it has changed. Called as {@link #committed} is.
+     * Called while a call on the object is still running, before a nested replayable call that may depend on its
+     * changes. The conditions of {@link #committed} apply.
      *
-     * @param changes names those that were not told yet
+     * @param changes enumerates the changes that were not yet reported
      */
     default void changedSoFar(Consumer<ChangedObjects> changes) {}
 
-    /** All scopes have ended that were open around a call that was told of. Called without the object's lock. Does not throw. */
+    /**
+     * Called when all scopes that enclosed a reported call have ended. Runs without the object's lock. Must not throw.
+     */
     void settled();
 
     /**
-     * A scope around a call that was {@linkplain #committed told of} takes back what it changed. Called without the object's lock, on the
-     * thread of the call. Does not throw.
+     * Called when an enclosing scope rolls back a call that was {@linkplain #committed reported}. Runs on the calling
+     * thread, without the object's lock. Must not throw.
      */
     void takenBack();
 
     /**
-     * A thread that is in no call on the object is about to wait for its lock. What this throws reaches the caller, and the call is not made.
+     * Called before a thread that has no call open on the object waits for its lock. An exception reaches the caller,
+     * and prevents the call.
      *
      * @param site the method that is called
      */
     default void entering(Site site) {}
 
     /**
-     * A call that is within no other on the object, or an atomic unit, has ended and is about to give up the object's lock. Must not wait.
+     * Called when an outermost call on the object, or a transaction, is about to release the object's lock. Must not
+     * block.
      *
-     * @param site the method that was called; null for a unit
+     * @param site the method that was called; null for a transaction
      */
     default void leaving(Answer answer, @Nullable Site site) {}
 
-    /** A call returns something that cannot tell when it is changed, and may be a part of the state. Called with the object's lock held. */
+    /**
+     * Called when a call returns an untracked object that may be a part of the state. Runs with the object's lock held.
+     */
     default void handedOut(Object result) {}
 
-    /** Whether the call that goes on is to look for copied parts of the state among its arguments. Called with the object's lock held, as is the next. */
+    /**
+     * Returns whether the current call should search its arguments for untracked parts of the state. Called with the
+     * object's lock held.
+     */
     default boolean restoresArguments() {
         return false;
     }
 
-    /** Whether an object may be a part of the state. */
+    /** Returns whether an object may be a part of the state. Called with the object's lock held. */
     default boolean mayHave(Object part) {
         return false;
     }
 
-    /** The parts of the state, for {@link TouchLog}; null if calls are not to look for unlogged changes. */
+    /** Returns the parts of the state, for {@link TouchLog}; null if calls should not search for unlogged changes. */
     default @Nullable StateParts parts() {
         return null;
     }
 
-    /** Whether other machines have the object, too, so that nobody may wait for its calls within a scope on it. */
+    /**
+     * Returns whether the object is replicated. A thread that has a scope open on it must not wait for its calls then.
+     */
     default boolean isReplicated() {
         return false;
     }
 
-    /** Whether what a call has logged from a mark on changes an object that {@linkplain InstanceLock#refuse refuses} changes. Does not throw. */
+    /**
+     * Returns whether the log entries from a position on change an object that {@linkplain InstanceLock#refuse rejects}
+     * changes. Must not throw.
+     */
     default boolean isChanged(UndoLog log, int from) {
         return true;
     }
 
-    /** What keeps the objects of the object's state; null if nothing does. */
+    /** Returns the change tracker of the object's state, or null if it has none. */
     default @Nullable Keeper keeper() {
         return null;
     }

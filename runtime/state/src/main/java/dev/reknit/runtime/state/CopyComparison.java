@@ -34,7 +34,7 @@ final class CopyComparison {
     /** Whether both copies are of the same objects, as around a rollback. */
     private final boolean inPlace;
 
-    /** The comparison that this one is a trial of. */
+    /** The enclosing comparison, if this one is a trial pairing within it. */
     private final @Nullable CopyComparison outer;
 
     private final Deque<Place> open = new ArrayDeque<>();
@@ -155,7 +155,7 @@ final class CopyComparison {
         return node.object != null && node.object.getClass().isArray();
     }
 
-    /** Recovery lays out the arrays of a library object anew, and the identity hashes of its elements change. */
+    /** Recovery rebuilds the arrays of a library object, and the identity hashes of its elements change. */
     private static boolean isRebuiltTable(Node node) {
         return node.isLibrary
                 && node.fields.stream()

@@ -9,8 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a scope has to do about an object that it comes upon: nothing, because the object does not
- * change or logs its own changes, or copy it.
+ * Decides whether a scope must copy an object that it accesses. No copy is needed if the object is immutable or logs
+ * its own changes.
  *
  * @hidden Internal; not part of the API.
  */
@@ -31,14 +31,14 @@ public final class CopyRules {
 
     private CopyRules() {}
 
-    /** Whether an object is copied before a scope hands it out; null is not. */
+    /** Returns whether a scope must copy an object before the application gets it; false for null. */
     public static boolean isCopied(@Nullable Object object) {
         return object != null && COPIED.get(object.getClass());
     }
 
     /**
-     * Whether an object has the same hash and order for ever, so that a collection which goes by
-     * them can take back one change after the other. Others are copied as a whole.
+     * Returns whether a key's hash code and order never change. A collection with only such keys can be rolled back
+     * change by change; any other is copied as a whole.
      */
     public static boolean isStable(@Nullable Object key) {
         return key == null || key instanceof String || STABLE.get(key.getClass());
@@ -54,7 +54,7 @@ public final class CopyRules {
         if (!Tracked.class.isAssignableFrom(type)) {
             return false;
         }
-        Class<?> each = GeneratedClasses.bean(type); // What a container adds is no state.
+        Class<?> each = GeneratedClasses.bean(type); // Fields that a container's subclass adds are not state.
         for (; each != null && !TypeRules.isJdk(each); each = each.getSuperclass()) {
             if (!TrackedFields.of(each).all()) {
                 return false;
@@ -67,7 +67,7 @@ public final class CopyRules {
         return isShared(type, new HashSet<>());
     }
 
-    /** Enum constants, lambdas, what the rules share, and classes whose fields are final and of such classes. */
+    /** True for enums, lambdas, types that the rules share, and classes that have only final fields of such types. */
     private static boolean isShared(Class<?> type, Set<Class<?>> above) {
         if (type.isArray()) {
             return false;
@@ -106,7 +106,7 @@ public final class CopyRules {
         return Modifier.isFinal(field.getModifiers()) && (of.isPrimitive() || (isLast(of) && isShared(of, above)));
     }
 
-    /** Whether an instance can be of no other class that matters. */
+    /** Returns whether a declared type determines how its instances are treated: it is final, or an enum. */
     private static boolean isLast(Class<?> type) {
         return Modifier.isFinal(type.getModifiers()) || Enum.class.isAssignableFrom(type);
     }

@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable picture of everything that an object's state consists of, for {@link Verification}.
+ * An immutable copy of an object's entire state, for {@link Verification}.
  *
  * <p>It uses no mark, undo log, codec or serializer, so that their defects cannot hide each other. Collections are read
  * through their public methods, and other objects by reflection. A library class that defines its serialized form
@@ -104,11 +104,11 @@ final class DeepCopy {
     }
 
     /**
-     * A class that is not of the JDK.
+     * The layout of a class outside the JDK.
      *
      * @param fields including the transient ones
      * @param source the jar or folder of the class
-     * @param formSource that of the class which defines its serialized form; null if it has the default one
+     * @param formSource the jar or folder of the class that defines its serialized form; null for the default form
      */
     private record Layout(
             List<Field> fields, String source, @Nullable String formSource, boolean hasSummary) {

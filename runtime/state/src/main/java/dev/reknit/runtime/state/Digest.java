@@ -8,8 +8,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes of values that are the same in every process: of texts, numbers, constants and dates what they are, of everything else that
- * it is there. Mixing is that of Stafford's 13th variant of MurmurHash3's finalizer.
+ * Computes hashes that are the same in every process. Strings, numbers, enum constants and dates are hashed by value;
+ * any other object only counts as not null. The mixing function is Stafford's variant 13 of MurmurHash3's finalizer.
  *
  * @hidden Internal; not part of the API.
  */
@@ -18,7 +18,7 @@ public final class Digest {
 
     private Digest() {}
 
-    /** Of one value. */
+    /** Returns the hash of one value. */
     public static long of(@Nullable Object value) {
         if (value == null) {
             return 0;
@@ -28,17 +28,20 @@ public final class Digest {
         return isValue(value) ? value.hashCode() : SOMETHING;
     }
 
-    /** Whether its hash says what it is. */
+    /** Returns whether an object is hashed by value. */
     public static boolean tells(Object value) {
         return value instanceof Enum || isValue(value);
     }
 
-    /** Of an object that is no value, unless it is a constant. */
+    /** Returns the hash for the object that holds a field: its name if it is an enum constant, otherwise a constant. */
     static long ofHolder(@Nullable Object holder) {
         return holder instanceof Enum<?> constant ? constant.name().hashCode() : SOMETHING;
     }
 
-    /** The usual ones first. Most that is not a value is of the application, and is told by its loader, which is quicker than asking for one type after the other. */
+    /**
+     * Tests the common types first. Most other objects belong to the application, and one test of the class loader
+     * excludes them faster than a series of type tests.
+     */
     private static boolean isValue(Object value) {
         return value instanceof String
                 || value instanceof Long
@@ -59,13 +62,13 @@ public final class Digest {
                 || isOfTime(value);
     }
 
-    /** Those of the platform have hashes that say nothing but their value. */
+    /** The hash codes of the {@code java.time} classes depend only on their values. */
     private static boolean isOfTime(Object value) {
         return (value instanceof Temporal || value instanceof TemporalAmount)
                 && value.getClass().getName().startsWith("java.time.");
     }
 
-    /** Of a hash and a value more. */
+    /** Mixes another value into a hash. */
     public static long mix(long digest, long value) {
         long mixed = (digest + value) * 0x9E3779B97F4A7C15L;
         mixed = (mixed ^ mixed >>> 30) * 0xBF58476D1CE4E5B9L;

@@ -1,17 +1,17 @@
 package dev.reknit.runtime.state;
 
 /**
- * Which entries of an {@link UndoLog} a hash of them is made of.
+ * Selects the entries of an {@link UndoLog} from which a hash is computed.
  *
  * @hidden Internal; not part of the API.
  */
 public enum Digested {
-    /** Those of fields and arrays, which are the same whenever the same is done. */
+    /** The entries of fields and arrays, which are the same in every execution of a call. */
     FIELDS,
 
     /**
-     * Those of collections that log their changes. The same collection may have to be copied in another process, where nothing is
-     * known of its changes. What several threads change within one call is left out.
+     * The entries of tracked collections. Another process may have to copy the same collection instead, and then knows
+     * nothing of its changes. Changes that several threads make within one call are excluded.
      */
     COLLECTIONS
 }

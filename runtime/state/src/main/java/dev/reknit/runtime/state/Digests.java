@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state;
 
 /**
- * Two hashes of what a call did, to be used again and again. For one thread.
+ * A reusable holder for the two hashes of a call's changes. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -9,10 +9,10 @@ public final class Digests {
     private long fields;
     private long collections;
 
-    /** Creates one with nothing in it. */
+    /** Creates an empty holder. */
     public Digests() {}
 
-    /** In the place of a hash that is by chance what stands for unknown. */
+    /** Maps a hash that happens to be 0 to 1, because 0 means unknown. */
     static long known(long hash) {
         return hash == 0 ? 1 : hash;
     }
@@ -22,12 +22,12 @@ public final class Digests {
         collections = ofCollections;
     }
 
-    /** Of how fields and arrays were changed. */
+    /** Returns the hash of the changes to fields and arrays. */
     public long fields() {
         return fields;
     }
 
-    /** Of how collections were; 0 for unknown, if something was copied that cannot log its changes. */
+    /** Returns the hash of the changes to collections; 0 (unknown) if an untracked object was copied. */
     public long collections() {
         return collections;
     }

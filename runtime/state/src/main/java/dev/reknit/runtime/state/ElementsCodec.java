@@ -15,15 +15,15 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
     private final BiConsumer<T, @Nullable Object[]> set;
     private final Asks asks;
 
-    /** What holding the elements asks of them, and of others. */
+    /** How a container depends on its elements, or on other objects. */
     enum Asks {
-        /** Nothing; the sequence is what was put in. */
+        /** No dependency: the sequence is the order of insertion. */
         NOTHING,
-        /** Their order or equality, which a sequence that is the same shows to be right. */
+        /** On their order or equality. An unchanged sequence shows that the container is intact. */
         ORDER,
-        /** Their hash: an element may be there and not be found. The sequence is not promised. */
+        /** On their hash codes: an element may be present, yet not be found. The iteration order is unspecified. */
         HASH,
-        /** Nothing of the elements, but the collection behind it is restored on its own. */
+        /** Not on its elements, but on a backing collection that is restored separately. */
         SOURCE
     }
 
@@ -33,7 +33,7 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
         this.asks = asks;
     }
 
-    /** Slots of a fixed number. */
+    /** Returns a codec for a fixed number of slots. */
     static <T> ElementsCodec<T> slots(Function<T, @Nullable Object[]> get, BiConsumer<T, @Nullable Object[]> set) {
         return new ElementsCodec<>(get, set, Asks.NOTHING);
     }
@@ -43,7 +43,9 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
         return slots(object -> new @Nullable Object[] {held.apply(object)}, (object, same) -> {});
     }
 
-    /** A list: emptied and filled at once, since some copy themselves at each addition. */
+    /**
+     * Returns a codec that refills a list with one {@code addAll}, since some lists copy themselves on each addition.
+     */
     static ElementsCodec<Collection<@Nullable Object>> list() {
         return new ElementsCodec<>(
                 Collection::toArray,
@@ -55,14 +57,13 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
     }
 
     /**
-     * A collection: emptied and filled one by one, so that one element that cannot be added does
-     * not keep others away.
+     * Returns a codec that refills a collection one element at a time, so that one failure does not lose the others.
      */
     static ElementsCodec<Collection<@Nullable Object>> collection(Asks asks) {
         return new ElementsCodec<>(Collection::toArray, ElementsCodec::refill, asks);
     }
 
-    /** A collection that shows another one, or never changes. */
+    /** Returns a codec for a view of another collection, or an immutable collection. */
     static ElementsCodec<Collection<@Nullable Object>> view() {
         return new ElementsCodec<>(
                 Collection::toArray,

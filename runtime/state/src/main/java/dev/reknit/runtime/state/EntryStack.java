@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An entry is references and numbers, and an {@link Undo} that knows what they mean:
  *
  * <pre>{@code
- * log.begin(2, 1);          // reserves; all that can fail for want of memory fails here
+ * log.begin(2, 1);          // reserves; the only step that can run out of memory
  * log.put(list);
  * log.put(element);
  * log.put((long) index);
@@ -24,10 +24,10 @@ abstract class EntryStack {
     private static final int FIRST = 64;
     private static final int KEPT = 1 << 14;
 
-    /** Up to so many references, entries are cleared one by one. */
+    /** Up to this many references, entries are cleared one by one. */
     private static final int FEW = 32;
 
-    /** In the place of an entry that was dropped. */
+    /** The placeholder for a dropped entry. */
     static final Undo NOTHING = new Undo() {
         @Override
         protected void undo(UndoLog log) {}
@@ -50,12 +50,12 @@ abstract class EntryStack {
 
     long[] numbers = new long[0];
 
-    /** Up to where an entry was put in, or is to be taken out. */
+    /** The cursor for writing or reading an entry. */
     private int referenceCount;
 
     private int numberCount;
 
-    /** Up to where there are whole entries. */
+    /** The end of the last complete entry. */
     private int referencesDone;
 
     private int numbersDone;
@@ -63,11 +63,11 @@ abstract class EntryStack {
     // ---- writing
 
     /**
-     * Begins an entry, in place of one that was begun and not ended.
+     * Begins an entry, discarding any entry that was begun but not ended.
      *
-     * @param moreReferences how many references will be put in
-     * @param moreNumbers how many numbers
-     * @throws OutOfMemoryError if there is no room; the log is as it was
+     * @param moreReferences the number of references that will be added
+     * @param moreNumbers the number of numbers that will be added
+     * @throws OutOfMemoryError if the log cannot grow; it is unchanged then
      */
     public final void begin(int moreReferences, int moreNumbers) {
         referenceCount = referencesDone;
@@ -84,12 +84,12 @@ abstract class EntryStack {
         return Math.max(Math.max(FIRST, least), length + (length >> 1));
     }
 
-    /** Puts in a reference. */
+    /** Adds a reference to the current entry. */
     public final void put(@Nullable Object reference) {
         references[referenceCount++] = reference;
     }
 
-    /** Puts in a number. */
+    /** Adds a number to the current entry. */
     public final void put(long number) {
         numbers[numberCount++] = number;
     }
@@ -105,12 +105,12 @@ abstract class EntryStack {
         referencesDone = referenceCount;
     }
 
-    // ---- taking out
+    // ---- reading
 
     /**
-     * Turns to the whole entry that ends at these counts.
+     * Positions the cursor on the complete entry that ends at these counts.
      *
-     * @return where it starts: {@link #references} and {@link #numbers}
+     * @return the start of the entry, to be decoded with {@link #references} and {@link #numbers}
      */
     final long read(int toReferences, int toNumbers) {
         referenceCount = toReferences;
@@ -126,22 +126,22 @@ abstract class EntryStack {
         return (int) start;
     }
 
-    /** Takes what the entry ended with. */
+    /** Reads the {@link Undo} with which the entry was ended. */
     final Undo takeHow() {
         return (Undo) Objects.requireNonNull(takeReference());
     }
 
-    /** Takes the reference that was put in last. */
+    /** Reads the entry's next reference, in reverse order of writing. */
     public final @Nullable Object takeReference() {
         return references[--referenceCount];
     }
 
-    /** Takes the number that was put in last. */
+    /** Reads the entry's next number, in reverse order of writing. */
     public final long takeNumber() {
         return numbers[--numberCount];
     }
 
-    /** Takes away an entry; one that is not the last leaves a place that nobody has use for. */
+    /** Removes an entry. One that is not the last leaves an unused gap. */
     final void drop(long start, int toReferences) {
         if (toReferences == referencesDone) {
             referencesDone = references(start);
@@ -153,7 +153,7 @@ abstract class EntryStack {
         }
     }
 
-    /** Takes away all. */
+    /** Removes all entries. */
     final void clear() {
         int kept = referencesDone <= FEW ? referencesDone : 0;
         clearAllButKinds(kept);
@@ -174,8 +174,8 @@ abstract class EntryStack {
     }
 
     /**
-     * The next call mostly has entries of the same kinds in the same places, and need not store them again: with G1, to store a reference in an old
-     * array costs a fence.
+     * Leaves the {@link Undo} references in place. The next call usually has the same kinds of entries at the same
+     * positions, and need not store them again: with G1, storing a reference in an old array costs a fence.
      */
     private void clearAllButKinds(int toReferences) {
         int endOfNumbers = numbersDone;
@@ -189,9 +189,9 @@ abstract class EntryStack {
         }
     }
 
-    // ---- looking at what was logged
+    // ---- queries
 
-    /** Where the entries begin that are made from now on. */
+    /** Returns the position at which the next entry begins. */
     public final int mark() {
         return referencesDone;
     }
@@ -200,42 +200,42 @@ abstract class EntryStack {
         return numbersDone;
     }
 
-    /** Whether it has no entry and refers to nothing of the program. */
+    /** Returns whether the log has no entries, and holds no reference to an application object. */
     final boolean isEmpty() {
         return referencesDone == 0 && Arrays.stream(references).allMatch(each -> each == null || each instanceof Undo);
     }
 
-    /** How many references it has room for. */
+    /** Returns the number of references that fit without growing. */
     final int capacity() {
         return references.length;
     }
 
     /**
-     * Hashes of what entries say, as {@link #digestSince(int)}, of fields and of collections. That of collections is 0, for unknown, if anything
-     * was copied.
+     * Computes separate hashes for fields and for collections, like {@link #digestSince(int)}. The hash for collections
+     * is 0 (unknown) if any object was copied.
      *
-     * @param opened a mark; what was copied from there on counts
-     * @param from a mark; entries from there on count
-     * @param written is told what the fields and arrays hold now that these entries are about; null if nobody wants to know
+     * @param opened the position from which copies are considered
+     * @param from the position from which entries are hashed
+     * @param written receives the current values of the fields and arrays in these entries; may be null
      */
     public final void digestSince(int opened, int from, Digests into, @Nullable WrittenValues written) {
         entries.digestSince(opened, from, into, written);
     }
 
     /**
-     * A hash of what entries say that are numbers, texts, dates and the like; the same for the same calls on the same state in any
-     * process. The order of the entries does not matter.
+     * Returns a hash of the numbers, strings, dates and similar values in the entries. It is the same for the same
+     * calls on the same state in any process, and independent of the order of the entries.
      *
-     * @param from a mark; entries from there on count
+     * @param from the position from which entries are hashed
      */
     public final long digestSince(int from) {
         return entries.digestSince(from);
     }
 
     /**
-     * Tells which objects entries are about, some more than once.
+     * Enumerates the objects that the entries refer to, possibly with duplicates.
      *
-     * @param from a mark; entries from there on count
+     * @param from the position of the first entry to consider
      */
     public final void changedSince(int from, ChangedObjects to) {
         entries.changedSince(from, to);

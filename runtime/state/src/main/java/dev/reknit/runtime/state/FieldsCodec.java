@@ -10,17 +10,14 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * For classes of the application: the values of their fields. Final fields are looked into, never
- * written.
- */
+/** Saves the fields of an application class. Final fields are traversed, but never written. */
 final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
     private static final MethodType GETTER = MethodType.methodType(Object.class, Object.class);
     private static final MethodType SETTER = MethodType.methodType(void.class, Object.class, Object.class);
 
     private final Slot[] slots;
 
-    /** Whether a field is neither final nor volatile. */
+    /** Whether any field is reported when it changes: one that is neither final nor volatile. */
     private final boolean anyTold;
 
     /** One field; without a setter if it is final. */
@@ -44,7 +41,7 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
             return primitive ? !Objects.equals(now, saved) : now != saved;
         }
 
-        /** Of a volatile one, nobody can tell which thread has written it. */
+        /** A volatile field is not reported, because another thread may have written it. */
         boolean isTold() {
             return setter != null && !isVolatile;
         }
@@ -72,7 +69,9 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
         return new FieldsCodec(slots, isTransient);
     }
 
-    /** Returns whether these are the transient fields of a library class, which may also lead to caches and resources. */
+    /**
+     * Returns whether these are the transient fields of a library class, which may also lead to caches and resources.
+     */
     boolean isTransient() {
         return isTransient;
     }

@@ -3,7 +3,7 @@ package dev.reknit.runtime.state;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of one level of a woven object. */
+/** Undoes the writes to the fields that one class in a woven object's hierarchy declares. */
 final class FieldsUndo extends Undo {
     static final Undo FIELDS = new FieldsUndo();
 
@@ -14,7 +14,7 @@ final class FieldsUndo extends Undo {
         long stamp = log.takeNumber();
         int level = (int) log.takeNumber();
         Tracked object = (Tracked) Objects.requireNonNull(log.takeReference());
-        // The entry that another thread's stamp is about may be gone by now.
+        // Another thread's stamp is not restored: its entry may be gone by now.
         object.reknit$undo(level, log.epochs().isOwn(stamp) ? stamp : 0, log);
     }
 
@@ -23,7 +23,7 @@ final class FieldsUndo extends Undo {
         return log.epochs().isWithin(ending.outerEpoch(), log.takeNumber());
     }
 
-    /** The stamp is another one in each process. */
+    /** The stamp differs between processes, so it is excluded from hashes. */
     @Override
     int numbersApart() {
         return 1;

@@ -9,60 +9,57 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * What a graph of objects held at one moment, and the way back to it.
+ * A snapshot of an object graph that can be restored in place.
  *
- * <p><b>Idea.</b> Objects stay as they are. Of every mutable object that is reachable the
- * <i>contents</i> are saved, with plain references to other objects, and to restore means to write
- * them back into the same object. Identity, aliases and cycles are then right by themselves, and
- * references that are held elsewhere stay valid. Immutable values are shared. What is saved how is
- * told by the {@link Codec} of a type; which codecs a class has, by its {@link CaptureLayout}.
+ * <p><b>Idea.</b> No object is replaced. The <i>contents</i> of every reachable mutable object are saved, with plain
+ * references to other objects, and are restored by writing them back into the same object. This preserves identity,
+ * aliases and cycles, and references held elsewhere stay valid. Immutable values are shared. A {@link Codec} saves one
+ * family of types, and a {@link CaptureLayout} lists the codecs of a class.
  *
- * <p><b>Order of restoring.</b> Fields, arrays, lists and queues can be written without calling
- * anybody. To put an entry into a hash table or a tree asks the key for its hash or order, and that
- * may depend on anything reachable from the key: fields that the failed call changed, and other
- * hash tables, which are not restored yet. In which order hash tables must be restored cannot be
- * read off the graph, since {@code equals} and {@code hashCode} use a part of it only, and the
- * whole of it is usually cyclic (a child knows its parent, and the parent has it in a set). So
- * there is no order, but a fixed point: one pass looks at everything, what asks no others first,
- * and writes what does not {@linkplain Codec#holds hold} what was saved; passes are repeated until
- * one finds nothing to write. A table holds when it has the saved entries <i>and</i> finds each of
- * them. Passes look at tables from the last discovered to the first and the other way in turn, so
- * nested tables in either order are right after two.
+ * <p><b>Order of restoring.</b> Fields, arrays, lists and queues can be written without calling other objects.
+ * Inserting into a hash table or a tree calls the key's {@code hashCode} or comparison, which may depend on anything
+ * reachable from the key: fields that the failed call changed, and other hash tables that are not restored yet. The
+ * graph does not reveal the right order, since {@code equals} and {@code hashCode} use only a part of it, and the whole
+ * is usually cyclic (a child refers to its parent, which holds it in a set). So restoring iterates to a fixed point: a
+ * pass examines all objects, the independent ones first, and writes those that do not {@linkplain Codec#holds match}
+ * their saved contents. Passes repeat until one writes nothing. A table matches when it has the saved entries
+ * <i>and</i> finds each of them. Passes alternate between reverse and forward order of discovery, so tables that are
+ * nested in either order are correct after two passes.
  *
- * <p><b>Why this ends, and with what.</b> If {@code hashCode} ends, "the hash of a key of A needs the
- * contents of B" has no cycles. Of the tables that a pass writes, at least one needs none of the
- * others; it is right after that pass, unless it cannot be restored at all. So if two passes in
- * succession write the same tables, each of these cannot be restored or hashes by one that cannot;
- * they are reported, and everything else is right. Overridden mutators of an application's
- * collections are called, and what they change besides is put right by the next pass, too.
+ * <p><b>Termination.</b> If {@code hashCode} terminates, the relation "the hash of a key of A depends on the contents
+ * of B" has no cycles. So at least one of the tables that a pass writes depends on none of the others, and is correct
+ * after that pass, unless it cannot be restored at all. If two successive passes write the same tables, each of them
+ * cannot be restored, or depends on one that cannot. Those are reported, and everything else is correct. Restoring
+ * calls the overridden mutators of an application's collections; the next pass undoes their side effects.
  *
- * <p>As a consequence, what was not changed is not touched: a map that the call only read keeps its
- * table, and iterators over it stay valid. A table in which a key was lost already when the
- * snapshot was taken is filled anew; should two keys have become equal by then, one of them goes,
- * and this is reported.
+ * <p>As a consequence, unchanged objects are not written: a map that the call only read keeps its table, and iterators
+ * over it stay valid. A table that could not find one of its keys when the snapshot was taken is refilled. If two keys
+ * have become equal by then, one is dropped, and this is reported.
  *
- * <p><b>Cost.</b> Time and memory are proportional to the state, not to the change, in taking and
- * in restoring (n log n for trees). So it serves for what cannot log its changes, and as the plain twin that the undo log is tested
- * against.
+ * <p><b>Cost.</b> Taking and restoring need time and memory proportional to the state, not to the change (n log n for
+ * trees). So snapshots serve for objects that cannot log their changes, and as the reference implementation against
+ * which the undo log is tested.
  *
- * <p><b>Not covered.</b> Threads that change the objects without going through a checkpointed
- * method of the same object. What is reachable only through a lambda, a proxy, a weak reference or
- * a field left out. What has no way back, such as bytes sent. Iterators over, and sublists of, a
- * collection that had to be written: they end in {@link java.util.ConcurrentModificationException}.
- * A collection behind an unmodifiable view that is reachable in no other way: its elements are
- * restored, a change of the collection itself is reported. The order of iteration of a hash table
- * that had to grow, which no such table promises.
+ * <p><b>Not covered:</b>
+ *
+ * <ul>
+ *   <li>Threads that change the objects outside a checkpointed method of the same object.
+ *   <li>Objects that are reachable only through a lambda, a proxy, a weak reference or an excluded field.
+ *   <li>Irreversible effects, such as bytes sent.
+ *   <li>Iterators and sublists of a collection that had to be written: they throw
+ *       {@link java.util.ConcurrentModificationException}.
+ *   <li>A collection that is reachable only through an unmodifiable view: its elements are restored, and a change of
+ *       the collection itself is reported.
+ *   <li>The iteration order of a hash table that had to grow, which is unspecified anyway.
+ * </ul>
  */
 final class GraphSnapshot extends Several {
-    /**
-     * Ends passes over tables whose keys have another hash each time; none is known that needs more
-     * than four.
-     */
+    /** Stops the passes if keys return a different hash code each time. No known case needs more than four. */
     private static final int MAX_PASSES = 100;
 
     private final List<Saved<?, ?>> independent = new ArrayList<>();
 
-    /** What asks others; from the last discovered. */
+    /** The contents that depend on other objects, in reverse order of discovery. */
     private final List<Saved<?, ?>> asking = new ArrayList<>();
 
     private final List<Unsaved> unsaved;
@@ -77,7 +74,7 @@ final class GraphSnapshot extends Several {
         Collections.reverse(asking);
     }
 
-    /** Gives each object whose contents it has. */
+    /** Enumerates the objects whose contents were saved. */
     @Override
     public void forEach(Consumer<Object> to) {
         independent.forEach(each -> to.accept(each.object()));
@@ -91,7 +88,10 @@ final class GraphSnapshot extends Several {
                 .forEach(each -> to.accept(each.object())));
     }
 
-    /** Tells which of the objects that somebody follows were changed, what their fields have got, and what collections have. No code of the application runs. */
+    /**
+     * Reports the followed objects that have changed, the new values of their fields, and the additions to collections.
+     * Runs no application code.
+     */
     void tellChanged(WrittenValues to) {
         for (Saved<?, ?> each : independent) {
             if (to.followsCopied(each.object()) && !each.holds()) {
@@ -115,14 +115,14 @@ final class GraphSnapshot extends Several {
         return objects == 0 && unsaved.isEmpty();
     }
 
-    /** What could not be saved. */
+    /** Returns the objects that could not be saved. */
     List<Unsaved> unsaved() {
         return unsaved;
     }
 
     /**
-     * The same without collections that log their changes as long as they can; of arrays and of objects that log some of theirs, and
-     * may have done so before they were copied, with what they hold by now.
+     * Returns this snapshot without tracked collections, and with the current contents of arrays and woven objects. All
+     * of these may have logged changes before they were copied.
      */
     GraphSnapshot withoutLogged() {
         List<Saved<?, ?>> others = new ArrayList<>(independent);
@@ -139,7 +139,7 @@ final class GraphSnapshot extends Several {
         return any ? new GraphSnapshot(others, unsaved, others.size()) : this;
     }
 
-    /** Whether all that it holds is of these objects. */
+    /** Returns whether the set contains every object of this snapshot. */
     boolean isWithin(Set<Object> objects) {
         return isWithin(objects, independent)
                 && isWithin(objects, asking)
@@ -155,7 +155,7 @@ final class GraphSnapshot extends Several {
         return true;
     }
 
-    /** Puts everything back, and tells what could not be. */
+    /** Restores all objects, and returns the failures. */
     List<RestoreFailure> restore() {
         Set<Saved<?, ?>> before = Set.of();
         for (int pass = 0; pass < MAX_PASSES; pass++) {
@@ -176,10 +176,7 @@ final class GraphSnapshot extends Several {
         return damages();
     }
 
-    /**
-     * Has the tables find their keys again, some of which were restored after them, by another
-     * snapshot; whether there was anything to do.
-     */
+    /** Rehashes the tables whose keys another snapshot restored later. Returns whether any table needed that. */
     boolean settle() {
         boolean any = false;
         for (Saved<?, ?> each : asking) {
@@ -188,13 +185,13 @@ final class GraphSnapshot extends Several {
         return any;
     }
 
-    /** What it has of the objects that ask others, but for some. */
+    /** Returns a snapshot of only the dependent objects, except the given ones. */
     GraphSnapshot tablesBut(Set<Object> others) {
         return new GraphSnapshot(
                 asking.stream().filter(each -> !others.contains(each.object())).toList(), List.of(), 0);
     }
 
-    /** What is wrong with the objects that ask no others. */
+    /** Returns the failures among the objects that depend on no others. */
     List<RestoreFailure> independentDamages() {
         return new GraphSnapshot(independent, List.of(), 0).damages();
     }

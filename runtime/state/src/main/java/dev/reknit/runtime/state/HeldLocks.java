@@ -23,13 +23,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks of an atomic unit: one for each object that its calls have entered. They stay held until the outermost call has ended, whether or not the
- * calls within have. So nobody sees what may still be taken back, and no checkpoint has it.
+ * The locks of a transaction: one for each object that its calls have entered. All are held until the outermost call
+ * ends. So no other thread and no checkpoint sees a change that may still be rolled back.
  *
- * <p>The objects that are known at the beginning are locked in one order by all units, so that these meet no deadlock among them. Those that
- * come later are locked as they come.
+ * <p>All transactions lock the objects that are known at the start in the same order, which prevents deadlocks among
+ * those objects. Other objects are locked on first use.
  *
- * <p>For one thread.
+ * <p>Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -46,7 +46,7 @@ public abstract class HeldLocks {
 
     private final List<InstanceLock> locks = new ArrayList<>(4);
     private final Set<@Nullable Keeper> keepers = Collections.newSetFromMap(new IdentityHashMap<>(0));
-    /** How many locks there were when the keepers were gathered. */
+    /** The number of locks whose keepers are in the set. */
     private int gathered;
 
     /** A lock does not keep its object alive, and a durable object that is collected would be loaded again. */
@@ -56,47 +56,48 @@ public abstract class HeldLocks {
     private boolean hasLimit;
     private @Nullable String refusal;
 
-    /** Creates one that holds nothing. */
+    /** Creates an instance that holds no locks. */
     protected HeldLocks() {}
 
-    /** Those of the unit that this thread is in; null outside of one. */
+    /** Returns the locks of this thread's transaction, or null outside a transaction. */
     public static @Nullable HeldLocks current() {
         return UndoLog.unitOfThread();
     }
 
     /**
-     * The outermost call has returned, and all locks are held: makes sure that what stands in the log is kept. What this throws takes it back.
+     * Commits the changes in the log. Called with all locks held, when the outermost call has returned. An exception
+     * rolls the transaction back.
      *
-     * @param log has what was changed, from its beginning on
+     * @param log contains the transaction's changes, from its first entry on
      */
     protected abstract void commit(UndoLog log);
 
-    /** The outermost call has failed, or its result was rejected: what it changed is about to be taken back. Does not throw. */
+    /** Called before the rollback, when the outermost call has failed or its result was rejected. Must not throw. */
     protected abstract void takeBack();
 
-    /** A call has waited for an object, and got it. */
+    /** Called when a call has acquired a lock after waiting for it. */
     protected void waited(long nanos) {}
 
-    /** A call has waited for an object, and did not get it. */
+    /** Called when a call has waited for a lock, and has not acquired it. */
     protected void waitedInVain(long nanos, FaultToleranceException refused) {}
 
     /**
-     * Lets no call begin within it for now, since what that changes would belong elsewhere.
+     * Rejects new calls within this transaction, for a period in which their changes would belong to another one.
      *
-     * @param why with what to do; null to let them begin again
+     * @param why the reason and the remedy; null to admit calls again
      */
     public final void refuseCalls(@Nullable String why) {
         refusal = why;
     }
 
-    /** A call is about to begin within it. */
+    /** Throws if calls are currently rejected. */
     final void admit(Site site) {
         if (refusal != null) {
             throw new RefusedCallException(site + " is refused: " + refusal);
         }
     }
 
-    /** Gives each lock. */
+    /** Enumerates the held locks. */
     public final void forEachLock(Consumer<InstanceLock> to) {
         locks.forEach(to);
     }
@@ -119,10 +120,10 @@ public abstract class HeldLocks {
     }
 
     /**
-     * Locks the object of a call, unless that has no state of its own, and those among its arguments that are durable or could be taken back.
+     * Locks the receiver, unless it is stateless, and the arguments that are durable or can be rolled back.
      *
-     * @throws dev.reknit.CheckpointDeadlockException if one would never be free
-     * @throws dev.reknit.LockTimeoutException if one was not free in time
+     * @throws dev.reknit.CheckpointDeadlockException if waiting would deadlock
+     * @throws dev.reknit.LockTimeoutException if an object was not released in time
      */
     final void enter(@Nullable Object self, @Nullable Object @Nullable [] arguments, Site site) {
         admit(site);
@@ -146,10 +147,10 @@ public abstract class HeldLocks {
     }
 
     /**
-     * Locks an object, unless that is done.
+     * Locks an object, unless this transaction already holds it.
      *
-     * @throws dev.reknit.CheckpointDeadlockException as {@link #enter}
-     * @throws dev.reknit.LockTimeoutException the same
+     * @throws dev.reknit.CheckpointDeadlockException if waiting would deadlock
+     * @throws dev.reknit.LockTimeoutException if the object was not released in time
      */
     public final void lock(Object object, Site site) {
         InstanceLock lock = InstanceLock.of(object);
@@ -163,8 +164,8 @@ public abstract class HeldLocks {
     }
 
     /**
-     * Takes a lock that the caller releases again, unless a call holds it. Since this never waits for a call, it needs no
-     * place in the order of the locks.
+     * Takes a lock that the caller releases again, unless a call holds it. Since this never waits for a call, it needs
+     * no place in the order of the locks.
      *
      * @param isBackground accepts the threads that are waited for
      * @param of names the object of the lock
@@ -210,7 +211,7 @@ public abstract class HeldLocks {
         }
     }
 
-    /** A part of a durable object is guarded by the lock of that. */
+    /** Excludes the parts of durable objects, which their owner's lock guards. */
     private static boolean isPlainState(Object object) {
         return HAS_STATE.get(object.getClass()) && !CopyRules.isStable(object) && Keeper.of(object) == null;
     }
@@ -220,7 +221,7 @@ public abstract class HeldLocks {
         return lock != null && lock.listener() != null;
     }
 
-    /** A call has ended that had a lock: it is the unit's from now on, unless the unit has it already. */
+    /** Takes over the lock of a nested call that has ended, unless the transaction already holds it. */
     final void keep(InstanceLock lock, int heldBefore) {
         if (heldBefore == 0 && lock.isHeldByCurrentThread()) {
             try {
@@ -233,7 +234,7 @@ public abstract class HeldLocks {
         lock.leave(Math.max(heldBefore, 1));
     }
 
-    /** Whether the lock of the object that a keeper is for is among them. */
+    /** Returns whether this transaction holds the lock of a keeper's object. */
     final boolean holds(Keeper keeper) {
         if (locks.size() > FEW) {
             while (gathered < locks.size()) {
@@ -249,7 +250,7 @@ public abstract class HeldLocks {
         return false;
     }
 
-    /** The outermost call has ended. */
+    /** Releases all locks. Called when the outermost call has ended. */
     final void release() {
         for (int i = locks.size() - 1; i >= 0; i--) {
             locks.get(i).leaving(Answer.SAFE, null);
@@ -261,8 +262,8 @@ public abstract class HeldLocks {
     }
 
     /**
-     * Whether objects of a class have anything that calls may change. If not, as in a service that only knows durable objects, calls on one need not exclude
-     * each other.
+     * Returns whether the instances of a class have any mutable state. If not, as in a service that only refers to
+     * durable objects, calls on one instance need not exclude each other.
      */
     private static boolean hasState(Class<?> type) {
         try {

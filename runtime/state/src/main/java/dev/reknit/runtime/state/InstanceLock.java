@@ -15,19 +15,22 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lock that checkpointed calls on one object hold: {@link ReentrantLock}'s, so a virtual thread
- * that waits is not pinned, and waiting does not end by an interrupt. A thread that would wait for
- * ever, since the threads in front of it wait for what it holds, is told so ({@link LockWait}).
+ * The lock that checkpointed calls on one object hold. It is a {@link ReentrantLock}, so a waiting virtual thread is
+ * not pinned, and an interrupt does not end the wait. A thread whose wait would deadlock gets an exception instead
+ * ({@link LockWait}).
  *
- * <p>Methods that take the monitor of their object around all that they do take it before this lock, so callers that have it already are never in the
- * way of a call that is half done.
+ * <p>A synchronized method takes its object's monitor before this lock. So a caller that already holds the monitor
+ * never blocks a call that is half done.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class InstanceLock extends ReentrantLock {
     private static final long serialVersionUID = 1;
 
-    /** By identity, for objects that have no place for it. A lock stays as long as its object does, so all calls find the same. */
+    /**
+     * The locks of objects that have no field for one, by identity. A lock lives as long as its object, so all calls
+     * find the same lock.
+     */
     private static final class UntrackedLocks {
         // In a class of its own, so that Caffeine is loaded only if it is needed.
         static final Cache<Object, InstanceLock> CACHE =
@@ -39,16 +42,22 @@ public final class InstanceLock extends ReentrantLock {
     private static final AtomicReferenceFieldUpdater<InstanceLock, @Nullable HeldLocks> HOLDER =
             AtomicReferenceFieldUpdater.newUpdater(InstanceLock.class, HeldLocks.class, "holder");
 
-    /** How often who waits looks whether there is another holder. */
+    /** How often a waiting thread checks whether the holder has changed. */
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Who is told of changes; null for objects that are not durable. Set before others know the object, or with the lock held. */
+    /**
+     * The listener for changes; null if the object is not durable. Set before the object is published, or with the lock
+     * held.
+     */
     private transient @Nullable CommitListener changes;
 
-    /** Why nothing may change the object; null if it may be changed. Set and read with the lock held. */
+    /** The reason why changes are rejected; null if the object may be changed. */
     private transient volatile @Nullable String refusal;
 
-    /** What has it to the end of an atomic unit; null while a call has it for itself. Written with the lock held, read by those who wait. */
+    /**
+     * The transaction that holds this lock until it ends; null if none does. Written with the lock held, and read by
+     * waiting threads.
+     */
     private transient volatile @Nullable HeldLocks holder;
 
     /** Null unless the object moves between processes. Set before other threads know the object. */
@@ -79,10 +88,10 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /**
-     * From now on, a call that changes the object is taken back, and throws.
+     * Rejects further changes: a call that changes the object is rolled back, and throws.
      *
-     * @param why a sentence that ends with the cure; null if it may be changed again
-     * @throws LockTimeoutException if an atomic method changes the object, and does not end in time
+     * @param why a sentence that ends with the remedy; null to allow changes again
+     * @throws LockTimeoutException if an atomic method holds the object, and does not end in time
      * @throws CheckpointDeadlockException if a call on the object waits for a lock that this thread holds
      */
     public void refuse(@Nullable String why) {
@@ -101,25 +110,25 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    /** Why nothing may change the object; null if it may be changed. */
+    /** Returns the reason why changes are rejected, or null if the object may be changed. */
     @Nullable
     String refusal() {
         return refusal;
     }
 
-    /** Who is told of changes of the object that it belongs to; null if nobody is. */
+    /** Returns the listener for the object's changes, or null. */
     public @Nullable CommitListener listener() {
         return changes;
     }
 
-    /** What keeps the objects of the state; null if nothing does. */
+    /** Returns the change tracker of the object's state, or null. */
     @Nullable
     Keeper keeper() {
         CommitListener listener = changes;
         return listener == null ? null : listener.keeper();
     }
 
-    /** Has somebody told of changes, in place of who was; null for nobody. To be called with the lock held. */
+    /** Replaces the listener; null removes it. The caller holds the lock. */
     public void listener(@Nullable CommitListener listener) {
         changes = listener;
     }
@@ -144,11 +153,14 @@ public final class InstanceLock extends ReentrantLock {
         listener(listener);
     }
 
-    /** A scope on the object keeps its changes; tells so, unless it is within another one on the object. */
+    /**
+     * Notifies the listener that a scope on the object has succeeded, unless it is nested in another scope on the
+     * object.
+     */
     void committed(@Nullable Object self, UndoLog log, int depth, int from) {
         CommitListener listener = changes;
         if (listener == null || log.mark() == from || log.unit() != null) {
-            return; // An atomic unit looks once for all that it has changed, when it ends.
+            return; // A transaction collects all its changes once, when it ends.
         }
         for (int i = 0; i < depth; i++) {
             if (log.scope(i).isOn(this)) {
@@ -161,7 +173,7 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    /** A call on the object returns something: tells of it if it {@linkplain CommitListener#handedOut cannot tell} of its changes. Does not throw. */
+    /** Reports an untracked result of a call as {@linkplain CommitListener#handedOut exposed}. Does not throw. */
     public void returned(@Nullable Object result) {
         CommitListener listener = changes;
         try {
@@ -173,7 +185,7 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    /** As {@link CommitListener#leaving}. Does not throw, since the lock has to be given up in any case. */
+    /** Calls {@link CommitListener#leaving}. Does not throw, since the lock must be released in any case. */
     void leaving(Answer answer, @Nullable Site site) {
         CommitListener listener = changes;
         try {
@@ -181,7 +193,7 @@ public final class InstanceLock extends ReentrantLock {
                 listener.leaving(answer, site);
             }
         } catch (VirtualMachineError exhausted) {
-            // The call does not wait for those before it.
+            // The call then returns without waiting for earlier calls to become durable.
         }
     }
 
@@ -205,7 +217,7 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    /** Of a scope that has kept its changes within others, on other objects. */
+    /** Notifies the listener if an enclosing scope on another object rolls back a call that had succeeded. */
     private static final class CommittedUndo extends Undo {
         @Override
         protected void undo(UndoLog log) {
@@ -244,10 +256,10 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /**
-     * Waits for the lock and takes it; this thread may have it already. Returns without it if the thread that has it stands still until this one lets go
-     * of the object's monitor.
+     * Acquires the lock, which is reentrant. Returns without the lock if its owner is blocked on the object's monitor,
+     * and this thread holds that monitor.
      *
-     * @throws CheckpointDeadlockException if it would wait for ever; it does not have the lock then
+     * @throws CheckpointDeadlockException if waiting would deadlock; the lock is not acquired then
      */
     void enter(Object object, Site site) {
         CommitListener listener = changes;
@@ -277,10 +289,10 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /**
-     * Waits until no other thread has the lock, and does not take it. Who is about to take the object's monitor may be told that it would wait for ever,
-     * as long as it waits here.
+     * Waits until no other thread holds the lock, without acquiring it. A thread that is about to take the object's
+     * monitor waits here, where a deadlock can still be reported to it.
      *
-     * @throws CheckpointDeadlockException if it would
+     * @throws CheckpointDeadlockException if waiting would deadlock
      */
     void pass(Object object, Site site) {
         if (!isHeldByCurrentThread()) {
@@ -289,16 +301,16 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /**
-     * Takes the lock for what is no call, such as a checkpoint. It waits for calls, but for an atomic unit only as long as calls do: that may wait for
-     * this thread.
+     * Acquires the lock for work other than a call, such as a checkpoint. It waits for ordinary calls without a limit,
+     * but for a transaction only up to its lock timeout, since the transaction may be waiting for this thread.
      *
-     * @return false if it was not free in time
+     * @return false if the lock was not released in time
      */
     public boolean await() {
         return await(false);
     }
 
-    /** Threads of the application break a deadlock; ours go on when they have. */
+    /** Only application threads break a deadlock by throwing. Reknit's own threads wait until they have. */
     private boolean await(boolean breaksDeadlock) {
         if (tryLock()) {
             return true;
@@ -331,9 +343,10 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /**
-     * How long who is in no atomic unit waits for those who are: a unit may wait for this thread in its turn, as for the result of a task, of which the
-     * JVM knows nothing. Calls that end by themselves are waited for without a limit. Each unit has its time anew, so nobody fails who is only one of many.
-     * For one thread.
+     * Limits how long a thread outside a transaction waits for a transaction. The transaction may itself be waiting for
+     * this thread in a way that the JVM cannot see, such as for the result of a task. Ordinary calls are awaited
+     * without a limit. The time restarts with each new holder, so a thread does not fail merely because many
+     * transactions queue before it. Not thread-safe.
      */
     static final class HolderLimit {
         private final InstanceLock lock;
@@ -344,7 +357,7 @@ public final class InstanceLock extends ReentrantLock {
             this.lock = lock;
         }
 
-        /** How many nanoseconds are left at a time. */
+        /** Returns the nanoseconds that remain at the given time. */
         long left(long now) {
             HeldLocks holds = lock.holder();
             if (holds != unit) {
@@ -355,33 +368,32 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    /** What has it to the end of an atomic unit; null if none does. */
+    /** Returns the transaction that holds this lock until it ends, or null. */
     @Nullable
     HeldLocks holder() {
         return holder;
     }
 
-    /** Whether an atomic unit has it. */
+    /** Returns whether a transaction holds this lock. */
     public boolean isHeldByUnit() {
         return holder != null;
     }
 
-    /** A unit has it from now on, or has it no more. To be called with the lock held. */
+    /** Sets or clears the transaction that holds this lock. The caller holds the lock. */
     void holder(@Nullable HeldLocks unit) {
         HOLDER.lazySet(this, unit);
     }
 
-    /** The thread that has it; null if none has. */
+    /** Returns the thread that holds this lock, or null. */
     @Nullable
     Thread owner() {
         return getOwner();
     }
 
     /**
-     * Lets go of what was taken, and of what inner calls could not let go of because the stack was
-     * full.
+     * Releases this call's hold, and any holds that nested calls could not release after a stack overflow.
      *
-     * @param heldBefore how often this thread held it when it took it
+     * @param heldBefore this thread's hold count before the call acquired the lock
      */
     void leave(int heldBefore) {
         if (heldBefore == 0 && holder != null && isHeldByCurrentThread()) {

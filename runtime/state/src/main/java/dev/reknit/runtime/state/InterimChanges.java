@@ -5,19 +5,21 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 
 /**
- * Tells of changes while the calls that have made them go on. Otherwise a {@link CommitListener} hears of them when the outermost call on its object ends; but
- * a {@linkplain UndoLog#beginRepeatable repeatable} call within others has to find in the journal all that they have changed so far.
+ * Reports the changes of calls that are still running. Normally a {@link CommitListener} is notified when the outermost
+ * call on its object ends. But before a nested {@linkplain UndoLog#beginRepeatable replayable} call runs, the journal
+ * must contain everything that the enclosing calls have changed so far.
  *
- * <p>From the first such call until the outermost scope ends, each entry of the log is told once: before the next such call, or before a scope ends and drops it. What
- * is changed again behind a repeatable call has to be told again, although the scope has saved it. Fields get another entry, since the {@linkplain
- * UndoLog#renewEpoch epoch is renewed}; of arrays and copied objects it is noted here.
+ * <p>From the first such call until the outermost scope ends, each log entry is reported once: before the next
+ * replayable call, or before an ending scope drops it. An object that changes again after a replayable call must be
+ * reported again, although the scope has already saved it. Fields get another entry, because the
+ * {@linkplain UndoLog#renewEpoch epoch is renewed}; arrays and copied objects are recorded here.
  */
 final class InterimChanges {
     private static final int IDLE = -1;
 
     private final UndoLog log;
 
-    /** Up to which mark the entries were told. */
+    /** The log position up to which entries were reported. */
     private int told = IDLE;
 
     private Set<Object> writtenAgain = Set.of();
@@ -27,26 +29,26 @@ final class InterimChanges {
         this.log = log;
     }
 
-    /** The scope of a repeatable call is about to be opened within others. */
+    /** Reports the changes so far. Called before the scope of a nested replayable call opens. */
     void beforeRepeatable() {
         told = Math.max(told, 0);
         tell();
         log.renewEpoch();
     }
 
-    /** Whether there was one, and this thread is not in it. */
+    /** Returns whether a nested replayable call has run, and this thread is not in one now. */
     boolean isBetweenRepeatables() {
         return told != IDLE && !log.isInRepeatable() && log.redo() == null;
     }
 
-    /** An array is written that the scope has a copy of. */
+    /** Notes a write to an array of which the scope already has a copy. */
     void writtenAgain(Object array) {
         if (isBetweenRepeatables()) {
             writtenAgain = with(writtenAgain, array);
         }
     }
 
-    /** The scope comes upon an object that it has copied. */
+    /** Notes an access to an object of which the scope already has a copy. */
     void metAgain(Object copied) {
         if (isBetweenRepeatables()) {
             metAgain = with(metAgain, copied);
@@ -59,7 +61,7 @@ final class InterimChanges {
         return all;
     }
 
-    /** A scope within others is about to hand its entries over. */
+    /** Called before a nested scope transfers its entries to the enclosing scope. */
     void keeping(LogScope scope) {
         if (!scope.isRepeatable() || told < scope.start()) {
             tell();
@@ -72,7 +74,7 @@ final class InterimChanges {
         }
     }
 
-    /** It has done so, or has taken them back. */
+    /** Called after a nested scope has transferred its entries, or rolled them back. */
     void ended(LogScope scope, boolean kept) {
         told = kept ? log.mark() : Math.min(told, scope.start());
         log.arrays().forgetLast();

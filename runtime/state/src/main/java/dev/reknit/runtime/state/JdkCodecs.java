@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the contents of the JDK's mutable classes are saved, through their public methods: the one
- * place for each family. Their modules are closed, so nothing is read by reflection.
+ * The codecs for the JDK's mutable classes, one per family. They use public methods only, because the JDK's modules are
+ * closed to reflection.
  */
 final class JdkCodecs {
     private static final Codec<?, ?> OBJECTS = ElementsCodec.<@Nullable Object[]>slots(
@@ -27,13 +27,13 @@ final class JdkCodecs {
     private static final Codec<?, ?> HASHED = ElementsCodec.collection(Asks.HASH);
     private static final Codec<?, ?> MAP = MapCodec.map();
 
-    /** For exactly these classes, and as a part of the application's subclasses of them. */
+    /** The codecs for exactly these classes, and for the inherited contents of application subclasses. */
     static final Map<String, Codec<?, ?>> BY_NAME = new HashMap<>();
 
     /** For a class and all its subclasses in the JDK. */
     static final Map<String, Codec<?, ?>> BY_BASE = new HashMap<>();
 
-    /** For what is not named but implements one of these interfaces, in the JDK. */
+    /** The codecs for other JDK classes that implement one of these interfaces. */
     static final Map<String, Codec<?, ?>> BY_INTERFACE = Map.of(
             "java.util.Collection", ElementsCodec.view(),
             "java.util.Map", MapCodec.view(),

@@ -55,7 +55,7 @@ final class JdkContents {
         }
     }
 
-    /** Draws from a copy, since a generator does not show its position. */
+    /** Draws from a copy, since a generator does not expose its state. */
     private static String nextDraws(Random random) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {

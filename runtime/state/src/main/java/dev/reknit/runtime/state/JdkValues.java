@@ -119,8 +119,8 @@ final class JdkValues {
     }
 
     /**
-     * Of a {@code java.sql.Timestamp}, whose nanoseconds are set by reflection: the runtime may be loaded by the
-     * bootstrap loader, which does not see {@code java.sql}, or run without that module.
+     * The state of a {@code java.sql.Timestamp}. Its nanoseconds are accessed by reflection: the runtime may be loaded
+     * by the bootstrap loader, which does not see {@code java.sql}, or run without that module.
      */
     private record TimestampState(long millis, int nanos) {
         static TimestampState of(Date timestamp) {
@@ -165,7 +165,7 @@ final class JdkValues {
         }
     }
 
-    /** Of a buffer over an array; the elements are the array's. */
+    /** The state of a buffer that is backed by an array. The elements are saved with the array. */
     private record BufferState(Object reference, int position, int limit, ByteOrder order) implements ValueCodec.Slot {
         static BufferState of(Buffer buffer) {
             if (!buffer.hasArray()) {

@@ -13,23 +13,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows the objects of one state by the marks that they bear, and is told when one is written outside of a scope: by another thread, by
- * code that took it out of the state, by a call that is not guarded. What is written in a scope, the {@link UndoLog} knows.
+ * A change tracker for the objects of one durable state. It recognizes them by their <i>marks</i>, and is notified when
+ * one is written outside a scope: by another thread, by code that obtained a reference into the state, or by an
+ * unguarded call. Writes within a scope are in the {@link UndoLog} instead.
  *
- * <p>A mark has, from its lower end, the number that the keeper gave to the object (0 if it has none yet), the keeper's own, and in the
- * sign whether the object is <i>watched</i>; the bit below says whether it is to be told when the object hands out what cannot tell by itself. A write looks at the sign only. The first one after the object was watched ends that and is told, so
- * the writes after it cost nothing.
+ * <p>A mark holds, from its lowest bits, the number that the keeper assigned to the object (0 if none yet), the
+ * keeper's id, and three flags: whether the object has sharers, whether the keeper is notified when the object exposes
+ * an untracked object, and, in the sign bit, whether the object is <i>watched</i>. A write tests only the sign. The
+ * first write to a watched object clears that flag and notifies the keeper, so later writes cost nothing.
  *
- * <p>An object has one <i>owner</i>: the keeper that has numbered it last. A keeper cannot know at once whether its
- * state has given the object away, so a former owner stays a {@linkplain Sharers sharer}. It keeps its number and is
+ * <p>An object has one <i>owner</i>: the keeper that numbered it last. A keeper cannot know at once whether its state
+ * still refers to the object, so a former owner stays a {@linkplain Sharers sharer}. It keeps its number and is
  * notified of writes, until it has searched its state and {@linkplain #release released} the object.
  *
- * <p>A mark with a number is {@linkplain #bound bound} to the identity of its object. Reflection may copy it to another
- * object, where it decodes to no keeper's number.
+ * <p>A mark with a number is {@linkplain #bound bound} to the identity of its object. If reflection copies the mark to
+ * another object, it decodes to no keeper's number there.
  *
- * <p>A write and the watching of its object race: the write may be seen by nobody if it is made while the object is read. Who reads objects that it has
- * just begun to watch therefore reads them once more, later. A write that comes later than that is told: the mark is volatile, so no compiler looks at
- * it before a loop in place of each time.
+ * <p>A write races with setting the watched flag: a write that happens while the object is being read may go
+ * unreported. Code that reads objects just after it has begun to watch them therefore reads them once more, later. Any
+ * write after that is reported: the mark is volatile, so the compiler cannot hoist the test out of a loop.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -46,13 +48,13 @@ public abstract class Keeper {
 
     static final AtomicLong LAST = new AtomicLong();
 
-    /** The highest number that any keeper has given. */
+    /** The highest number that any keeper has assigned. */
     private static final AtomicLong HIGHEST = new AtomicLong();
 
     private static final Map<Long, Reference> ALL = new ConcurrentHashMap<>();
     private static final ReferenceQueue<Keeper> COLLECTED = new ReferenceQueue<>();
 
-    /** Held by who gives an object a number, or ends that it is watched: else the number may be lost. By the hash of its class. */
+    /** Guard updates of marks, so that clearing a flag cannot overwrite a new number. Striped by the object's class. */
     private static final Object[] LOCKS = new Object[64];
 
     static {
@@ -74,19 +76,19 @@ public abstract class Keeper {
     private final long id;
 
     /**
-     * Scrambles the numbers in marks, differently after each wraparound. The mark of an earlier keeper with this id then
-     * decodes to a number far beyond {@link #highest}, and is ignored.
+     * Scrambles the numbers in marks, differently after each wraparound. The mark of an earlier keeper with this id
+     * then decodes to a number far beyond {@link #highest}, and is ignored.
      */
     private final long salt;
 
     private long highest;
 
-    /** Another one that is not in use any more, and whose objects are this one's; 0 if none was met. */
+    /** A one-entry cache: the id of a keeper that no longer exists, whose objects can be claimed freely; or 0. */
     private long gone;
 
     private volatile boolean sharesUnmarked;
 
-    /** Creates one that knows no object. */
+    /** Creates a keeper that tracks no objects. */
     protected Keeper() {
         for (Object each = COLLECTED.poll(); each != null; each = COLLECTED.poll()) {
             ALL.remove(((Reference) each).id, each);
@@ -99,7 +101,7 @@ public abstract class Keeper {
         salt = Long.reverse(next / (KEEPERS + 1)) >>> (Long.SIZE - NUMBER_BITS);
     }
 
-    // ---- what the owner of the state does
+    // ---- operations for the owner of the state
 
     /** Returns whether this keeper owns an object. */
     public final boolean keeps(Marked object) {
@@ -124,9 +126,9 @@ public abstract class Keeper {
     }
 
     /**
-     * Gives an object a number, or 0 for none yet, and watches it from now on. A sharer only renews the watch.
+     * Assigns a number to an object, or 0 for none yet, and starts watching it. A sharer only renews the watch.
      *
-     * @return false if another keeper has given it a number and is still in use, or the mark cannot hold the number
+     * @return false if another live keeper has numbered the object, or the mark cannot hold the number
      */
     public final boolean keep(Marked object, long number) {
         return claim(object, number, false);
@@ -189,7 +191,7 @@ public abstract class Keeper {
         return owner == null || owner.numberIn(claim) == 0 ? null : owner;
     }
 
-    /** The mark of an object that is watched, and has no number yet. */
+    /** Returns the mark for a watched object that has no number yet. */
     final long unnumbered() {
         return WATCHED | ASKED | id << NUMBER_BITS;
     }
@@ -197,7 +199,7 @@ public abstract class Keeper {
     /**
      * Becomes a sharer without a number, if another keeper owns an object.
      *
-     * @return whether one does
+     * @return whether another keeper owns the object
      */
     public final boolean share(Marked object) {
         synchronized (lock(object)) {
@@ -211,7 +213,7 @@ public abstract class Keeper {
         }
     }
 
-    /** Makes this keeper and the sharers of an object the sharers of something in it that bears no mark. */
+    /** Registers this keeper and the sharers of a holder as sharers of an unmarked object within that holder. */
     public final void shareUnmarked(Object part, Marked holder) {
         List<Keeper> all = new ArrayList<>(sharing(holder));
         all.add(this);
@@ -223,7 +225,7 @@ public abstract class Keeper {
         }
     }
 
-    /** Gives up an object that the state does not have any more. If this keeper owns it, a sharer succeeds it. */
+    /** Releases an object that the state no longer refers to. If this keeper owns it, a sharer becomes the owner. */
     public final void release(Object part) {
         synchronized (lock(part)) {
             boolean isShared = Sharers.remove(part, id);
@@ -245,7 +247,9 @@ public abstract class Keeper {
         return (object.reknit$mark() & SHARED) != 0;
     }
 
-    /** Returns the open keepers that may have an object besides its owner. They may have given it away. */
+    /**
+     * Returns the open keepers other than the owner whose states may refer to an object. The list may be out of date.
+     */
     public static List<Keeper> sharing(Object object) {
         if (!(object instanceof Marked marked && isShared(marked))) {
             return List.of();
@@ -299,14 +303,14 @@ public abstract class Keeper {
         return keeper != null && keeper.numberIn(claim) != 0;
     }
 
-    /** Is not in use any more: other keepers may have its objects. */
+    /** Unregisters this keeper, so that other keepers may claim its objects. */
     public final void retire() {
         ALL.computeIfPresent(id, (any, known) -> known.refersTo(this) ? null : known);
     }
 
-    // ---- what is told
+    // ---- notifications
 
-    /** A watched object was written outside of a scope. Called by what writes, after the write. */
+    /** Reports a write to a watched object outside a scope. Called by the writer, after the write. */
     public static void written(Marked object) {
         Keeper keeper = null;
         long mark;
@@ -329,16 +333,16 @@ public abstract class Keeper {
         }
     }
 
-    /** Returns whether any keeper can have made a claim. A mark that reflection has copied decodes to random bits. */
+    /** Returns whether any keeper can have issued a claim. A mark that reflection has copied decodes to random bits. */
     private static boolean wasIssued(long claim) {
         long last = LAST.get();
         return last > KEEPERS || (keeper(claim) <= last && (claim & NUMBERS) <= HIGHEST.get());
     }
 
     /**
-     * The same for woven code.
+     * Like {@link #written(Marked)}, for woven code.
      *
-     * @param known whether the {@link UndoLog} knows of the write if a scope is open; then it is not told
+     * @param known whether an open scope logs this write; if so, the keeper is not notified
      */
     public static void written(Marked object, boolean known) {
         UndoLog log = UndoLog.current();
@@ -348,8 +352,8 @@ public abstract class Keeper {
     }
 
     /**
-     * What a watched map has for a key was changed outside of a scope, or whether a watched set has an element. Called by what writes, after the change: a
-     * checkpoint may be taken in the moment when it is told, and would not have what comes later.
+     * Reports a change to one key of a watched map, or one element of a watched set, outside a scope. The writer calls
+     * this after the change: the notification may trigger a checkpoint, which would miss a later change.
      */
     public static void written(Marked collection, @Nullable Object key) {
         Keeper keeper = isShared(collection) ? null : of(collection);
@@ -359,8 +363,9 @@ public abstract class Keeper {
     }
 
     /**
-     * A rollback has left a hash table in another iteration order, to which the calls that stand do not lead. The keeper of one that is foreign to the call is
-     * {@linkplain #takingBack told of the change} anyway.
+     * Reports that a rollback has left a hash table in an iteration order that replaying the committed calls would not
+     * produce. If the table belongs to another state, its keeper is {@linkplain #takingBack notified of the change}
+     * anyway.
      */
     public static void reordered(Marked table) {
         Keeper keeper = of(table);
@@ -370,10 +375,10 @@ public abstract class Keeper {
     }
 
     /**
-     * Outside of scopes, code took something out of an object that cannot tell by itself when it is changed: an array, a date, an object that
-     * is not woven.
+     * Reports that code outside a scope has obtained an untracked object from a holder: an array, a date, or an
+     * instance of a class that is not woven. Such an object cannot report its own changes.
      *
-     * @param part what it is; null if it may be any
+     * @param part the exposed object; null if it may be any object in the holder
      */
     public static void met(Marked holder, @Nullable Object part) {
         long mark = holder.reknit$mark();
@@ -389,21 +394,24 @@ public abstract class Keeper {
         }
     }
 
-    /** The same for what collections hand out, of whatever kind. */
+    /** Like {@link #met(Marked, Object)}, for any value that a collection returns. Tracked values are ignored. */
     public static void handingOut(Marked holder, @Nullable Object part) {
         if ((holder.reknit$mark() & ASKED) != 0 && !(part instanceof TrackedCollection) && CopyRules.isCopied(part)) {
             met(holder, part);
         }
     }
 
-    /** As {@link #handingOut} in a scope, where it counts only if no call on the object is open that the holder is a part of. */
+    /**
+     * Like {@link #handingOut}, but within a scope. The keeper is notified only if this thread has no call open on the
+     * durable object that contains the holder.
+     */
     public static void reading(Marked holder, @Nullable Object part) {
         if (mayBeOfAnother(holder) && !(part instanceof TrackedCollection) && CopyRules.isCopied(part)) {
             metIfOfAnother(holder, part);
         }
     }
 
-    /** The same for all that it holds. */
+    /** Like {@link #reading(Marked, Object)}, for all contents of the holder. */
     public static void reading(Marked holder) {
         if (mayBeOfAnother(holder)) {
             metIfOfAnother(holder, null);
@@ -422,15 +430,15 @@ public abstract class Keeper {
         }
     }
 
-    /** The same as {@link #handingOut} for all that an object holds of such kinds. */
+    /** Like {@link #handingOut}, for all untracked objects in the holder. */
     public static void met(Marked holder) {
         met(holder, null);
     }
 
     /**
-     * Tells the keepers of objects that a thread has changed in scopes of which none is on the object that the keeper is for. Does not throw.
+     * Notifies the keepers of changed objects that belong to a state on which this thread has no scope. Does not throw.
      *
-     * @param from a mark of the log; entries from there on count
+     * @param from the position of the first log entry to consider
      */
     static void committed(UndoLog log, int from) {
         if (!ALL.isEmpty() && log.mark() > from) {
@@ -453,9 +461,10 @@ public abstract class Keeper {
     }
 
     /**
-     * The same for what is about to be taken back: a checkpoint may have been taken of it, or be taken before all is as it was. Does not throw.
+     * Like {@link #committed}, for changes that are about to be rolled back. A checkpoint may already contain them, or
+     * may be taken before the rollback completes. Does not throw.
      *
-     * @return what to do when it was taken back
+     * @return the notifications to run after the rollback
      */
     static List<Runnable> takingBack(UndoLog log, int from) {
         if (ALL.isEmpty() || log.mark() == from) {
@@ -494,8 +503,8 @@ public abstract class Keeper {
     }
 
     /**
-     * Whose mark an object bears: it is a part of that state, or a call on it has created the object, which may have become a part since. Null if nobody's
-     * who is still in use.
+     * Returns the keeper whose mark an object carries, or null if no live keeper has marked it. The object is a part of
+     * that keeper's state, or was created in a call on that state and may have become a part.
      */
     public static @Nullable Keeper of(Object object) {
         return object instanceof Marked marked ? find(owner(marked)) : null;
@@ -529,34 +538,38 @@ public abstract class Keeper {
     }
 
     /**
-     * An object was written, for the first time since it was watched. Called by whichever thread wrote it, with whatever locks that holds: must not
-     * wait. May throw, to refuse the write, only if the thread is {@linkplain UndoLog#isOutside in no scope}.
+     * Called on the first write to an object since it was watched. Runs on the writing thread, under whatever locks
+     * that thread holds, so it must not block. May throw to reject the write, but only if the thread is
+     * {@linkplain UndoLog#isOutside in no scope}.
      */
     protected abstract void told(Marked object);
 
     /**
-     * What a watched map has for a key was changed, or whether a watched set has an element. Called for each change, as {@link #told(Marked)} is.
+     * Called for each change to one key of a watched map, or one element of a watched set, under the same conditions as
+     * {@link #told(Marked)}.
      *
-     * @return whether that is known now, and the next key is to be told, too; if not, the collection is told as a whole, and not watched any more
+     * @return true if the key was recorded and further keys should be reported; if false, the whole collection is
+     *     reported as written, and is no longer watched
      */
     protected boolean told(Marked collection, @Nullable Object key) {
         return false;
     }
 
     /**
-     * Something that cannot tell by itself when it is changed was taken out of an object, outside of scopes. Whoever has it may change it from now on, so it has to
-     * be compared. Called as {@link #told(Marked)} is.
+     * Called when code outside a scope has obtained an untracked object from a holder. That code may change the object
+     * at any time, so it has to be compared. The conditions of {@link #told(Marked)} apply.
      *
-     * @param part what it is; null if it may be anything that the object holds, as the arrays that its fields refer to
-     * @return whether the next one is to be told, too; if not, none is until the object is {@linkplain #keep kept} again
+     * @param part the exposed object; null if it may be any object in the holder, such as an array in a field
+     * @return whether to report the next one too; if false, none is reported until {@link #keep} is called for the
+     *     holder again
      */
     protected boolean handedOut(Marked holder, @Nullable Object part) {
         return false;
     }
 
     /**
-     * An object was written that several keepers may have. Called as {@link #told(Marked)} is, but possibly for each
-     * write, and also for those in calls on another state.
+     * Called when an object that several keepers may share was written. The conditions of {@link #told(Marked)} apply,
+     * but this may be called for every write, also within calls on another state.
      */
     protected void sharedWritten(Object part) {
         if (part instanceof Marked marked) {
@@ -564,20 +577,23 @@ public abstract class Keeper {
         }
     }
 
-    /** Returns whether it exchanges objects with other keepers. Called by any thread; must not wait. */
+    /** Returns whether objects may move between this keeper and others. Called by any thread; must not block. */
     protected boolean allowsTakeover() {
         return false;
     }
 
-    /** Returns whether its state will never be saved again. Called by any thread; must not wait. */
+    /** Returns whether this keeper's state will never be saved again. Called by any thread; must not block. */
     protected boolean isClosed() {
         return false;
     }
 
-    /** As {@link #reordered}, in a call on the object that this keeper is for. */
+    /** Receives the report of {@link #reordered}, during a call on this keeper's object. */
     protected void toldOfOrder(Marked table) {}
 
-    /** A call on another object has failed, and taken back what it had written to those of this keeper. Called when its thread has no scope open any more; must not throw. */
+    /**
+     * Called after a failed call on another object has rolled back its writes to this keeper's objects. The thread has
+     * no open scope by then. Must not throw.
+     */
     protected void takenBack() {}
 
     private static Object lock(Object object) {

@@ -27,10 +27,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the parts that unwoven code has kept from earlier, such as the array of a histogram or the bean of a binder.
- * A service may lead to the whole program, so the search is breadth-first and bounded. It reads fields and plain
- * collections only, and so runs no application code and takes no lock. A collection beyond the bound is read only if
- * its first elements show it to be an index of untracked parts.
+ * Finds the parts to which unwoven code has retained references, such as the array of a histogram or the bean of a
+ * binder. A service may lead to the whole application, so the search is breadth-first and bounded. It reads only fields
+ * and plain collections, so it runs no application code and takes no lock. A collection that exceeds the bound is read
+ * only if its first elements show it to be an index of untracked parts.
  */
 final class KeptParts {
     private static final int MAX_REFERENCES = 128;

@@ -9,18 +9,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Tells, once for each, of collections that calls copy because they do not log their changes, if that takes long. */
+/** Warns, once per method and path, about a large untracked collection that calls have to copy. */
 final class LargeCopies {
     private static final int LARGE = 10_000;
 
-    /** A program with more such places has been told enough. */
+    /** Bounds the memory for remembering warnings; further places are not reported. */
     private static final int MOST = 1_000;
 
     private static final Set<String> TOLD = ConcurrentHashMap.newKeySet();
 
     private LargeCopies() {}
 
-    /** How many elements an object has, if they are so many that it matters; else 0. */
+    /** Returns the size of a large untracked collection, or 0 for any other object. */
     static int size(Object object) {
         if (object instanceof TrackedDelegate) {
             return 0;
@@ -29,7 +29,7 @@ final class LargeCopies {
         return size >= LARGE ? size : 0;
     }
 
-    /** Tells of one. */
+    /** Publishes the warning, unless this place was already reported. */
     static void tell(Site site, ObjectPath part, int elements) {
         Environment environment = Environment.current();
         if (environment.wants(Event.StateCopied.class) && TOLD.size() < MOST && TOLD.add(site + " " + part)) {

@@ -6,24 +6,25 @@ import java.lang.management.ThreadMXBean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the JVM knows of a thread that has a lock and may itself wait for one: a monitor, or a lock of {@code java.util.concurrent}. It tells nothing
- * of virtual threads.
+ * What the JVM reports about a thread that holds a lock, and may itself be waiting for a monitor or a
+ * {@code java.util.concurrent} lock. The JVM reports nothing about virtual threads.
  *
- * @param waitsFor the number of the thread that has to let go before this one can go on; {@link #NOBODY} if none is known
- * @param lock the name of what it waits for, as {@code java.lang.Object@1b2c3d}; null if it is not known to wait
- * @param text the thread and what it waits for, in words
+ * @param waitsFor the id of the thread that it waits for; {@link #NOBODY} if none is known
+ * @param lock the name of the lock that it waits for, such as {@code java.lang.Object@1b2c3d}; null if it is not known
+ *     to wait
+ * @param text a description of the thread and its wait, for messages
  */
 record LockOwner(long waitsFor, @Nullable String lock, String text) {
     static final long NOBODY = -1;
 
     private static final LockOwner UNKNOWN = new LockOwner(NOBODY, null, "");
 
-    /** Looks at a thread as it is now. */
+    /** Inspects the current state of the thread with this id. */
     static LockOwner of(long number) {
         try {
             ThreadInfo info = Bean.THREADS.getThreadInfo(number);
             if (info != null && info.getLockName() != null && info.getThreadState() != Thread.State.BLOCKED) {
-                info = Bean.THREADS.getThreadInfo(number, 1); // For a stack, all threads of the JVM are stopped.
+                info = Bean.THREADS.getThreadInfo(number, 1); // A stack trace stops all threads of the JVM.
             }
             return info == null || info.getLockName() == null ? UNKNOWN : of(info);
         } catch (LinkageError | SecurityException withoutManagement) {
@@ -40,7 +41,7 @@ record LockOwner(long waitsFor, @Nullable String lock, String text) {
                         + info.getLockName());
     }
 
-    /** Whether it called {@link Object#wait()}: it has to get the monitor back, even if its time is over. */
+    /** Returns whether the thread is in {@link Object#wait()}. It must reacquire the monitor even after a timeout. */
     private static boolean isInWait(ThreadInfo info) {
         StackTraceElement[] trace = info.getStackTrace();
         return info.getThreadState() != Thread.State.BLOCKED
@@ -53,7 +54,7 @@ record LockOwner(long waitsFor, @Nullable String lock, String text) {
         return (object.getClass().getName() + '@' + Integer.toHexString(System.identityHashCode(object))).equals(lock);
     }
 
-    /** Made when a call has waited for a while for the first time. */
+    /** Initialized only when a call first has to wait for a while. */
     private static final class Bean {
         static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     }

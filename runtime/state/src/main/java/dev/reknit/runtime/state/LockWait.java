@@ -14,22 +14,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that waits for the lock of its object, which another thread has. It looks now and then whether it would wait for ever.
+ * One call's wait for an object lock that another thread holds, with periodic deadlock detection.
  *
- * <p>Calls that wait for each other are found at once, by the last one that comes. Circles with other locks in them, such as the monitor of an
- * object, are found a little later ({@link Waiter}).
+ * <p>A deadlock among object locks is detected at once, by the last call to arrive. A cycle that includes other locks,
+ * such as an object's monitor, is detected a little later ({@link Waiter}).
  *
- * <p>A caller may have the object's own monitor, as in {@code synchronized (seats) { if (seats.isFree(s)) seats.take(s); }}, and the owner of the lock may be about
- * to take that. It stands still until the caller lets go. If it has changed nothing yet, the call is made before it goes on: the monitor keeps them apart, as it
- * would without a lock.
+ * <p>The caller may hold the object's own monitor, as in {@code synchronized (seats) { if (seats.isFree(s))
+ * seats.take(s); }}, while the owner of the lock is blocked on that monitor. If the owner has changed nothing yet, the
+ * caller overtakes it, and runs without the lock: the monitor keeps the two apart, as it would in unwoven code.
  */
 final class LockWait {
     private static final Object SEARCH = new Object();
 
-    /** When a thread looks for the first time; each time it is twice as long. */
+    /** The delay before the first deadlock check. It doubles after each check. */
     private static final long FIRST_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** The same for a thread that has the monitor of the object, so that others may wait for it. */
+    /** The first delay for a thread that holds the object's monitor, since other threads may be waiting for it. */
     private static final long FIRST_LOOK_WITH_MONITOR_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -40,7 +40,7 @@ final class LockWait {
     private final Site site;
     private final boolean hasMonitor;
 
-    /** What the atomic unit has locked that the thread is in; null outside of one. */
+    /** The thread's transaction; null outside a transaction. */
     private final @Nullable HeldLocks unit = HeldLocks.current();
 
     private final Clock clock = Environment.current().clock();
@@ -48,7 +48,7 @@ final class LockWait {
 
     private final HolderLimit limit;
 
-    /** The owner, if it is blocked and nobody tells by what, and since when. */
+    /** The owner, if it is blocked on a monitor that the JVM does not name. */
     private @Nullable Thread suspect;
 
     private long suspectedSince;
@@ -62,9 +62,10 @@ final class LockWait {
     }
 
     /**
-     * Waits until the call may be made. The thread has the lock then, unless its owner stands still for the time of the call.
+     * Waits until the call may run. The thread then holds the lock, unless the owner stays blocked for the duration of
+     * the call.
      *
-     * @throws CheckpointDeadlockException if it would wait for ever
+     * @throws CheckpointDeadlockException if waiting would deadlock
      */
     void enter() {
         if (unit != null) {
@@ -76,7 +77,7 @@ final class LockWait {
 
     private void enter(HeldLocks unit) {
         try {
-            boolean unused = await(owner -> false); // What it may take back later, it has to have a lock for.
+            boolean unused = await(owner -> false); // A transaction may roll back later, so it needs the lock.
             unit.waited(clock.nanoTime() - began);
         } catch (FaultToleranceException refused) {
             unit.waitedInVain(clock.nanoTime() - began, refused);
@@ -85,9 +86,10 @@ final class LockWait {
     }
 
     /**
-     * Waits until nobody has the lock, or its owner has let go of the monitor to wait for a notification. The thread does not have the lock then.
+     * Waits until the lock is free, or its owner has released the monitor in {@link Object#wait()}. The thread does not
+     * hold the lock afterwards.
      *
-     * @throws CheckpointDeadlockException if it would wait for ever
+     * @throws CheckpointDeadlockException if waiting would deadlock
      */
     void pass() {
         if (!hasMonitor && await(this::ownerAwaitsNotification)) {
@@ -95,12 +97,12 @@ final class LockWait {
         }
     }
 
-    /** When a call need not wait any more though another thread has the lock. */
+    /** A condition under which a call may proceed although another thread holds the lock. */
     private interface Unless {
         boolean applies(Thread owner);
     }
 
-    /** Whether it got the lock; otherwise it need not have it. */
+    /** Returns true if the lock was acquired, and false if the call may proceed without it. */
     private boolean await(Unless unless) {
         Waiter waiter = begin();
         boolean interrupted = false;
@@ -122,7 +124,7 @@ final class LockWait {
                 }
                 List<String> circle = waiter.lastingCircle();
                 if (!circle.isEmpty() && applies(unless)) {
-                    return false; // By now, and that is what closes the circle.
+                    return false; // The cycle is only the owner waiting for this thread's monitor.
                 }
                 check(circle);
                 pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
@@ -144,7 +146,7 @@ final class LockWait {
         }
     }
 
-    /** How long it may wait still. */
+    /** Returns the remaining time to wait, in nanoseconds. */
     private long left(long now) {
         return unit == null ? limit.left(now) : began + unit.limitNanos() - now;
     }
@@ -167,7 +169,10 @@ final class LockWait {
         }
     }
 
-    /** This thread has the monitor that the owner waits for, so it stays where it is. It has the lock still, since it could not give it up. */
+    /**
+     * Returns whether the owner can be overtaken: it waits for the monitor that this thread holds, so it can neither
+     * proceed nor release the lock.
+     */
     private boolean ownerLetsIn(Thread owner) {
         return hasMonitor
                 && LockOwner.of(owner.getId()).isAt(object)
@@ -180,7 +185,7 @@ final class LockWait {
                 && LockOwner.of(owner.getId()).isAt(object);
     }
 
-    // ---- circles
+    // ---- deadlocks
 
     private void check(List<String> circle) {
         if (!circle.isEmpty()) {
@@ -192,8 +197,8 @@ final class LockWait {
     }
 
     /**
-     * The JVM does not tell what a virtual thread is blocked by. If it stays so for long while this one has the object's monitor, that is most
-     * likely what it waits for.
+     * The JVM does not report which monitor blocks a virtual thread. If the owner stays blocked for long while this
+     * thread holds the object's monitor, it is most likely waiting for that monitor.
      */
     private void checkSuspect(long now) {
         Thread owner = lock.owner();

@@ -15,13 +15,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scope that takes back what its thread's {@link UndoLog} has from the time when it was opened.
- * What cannot log its changes is copied into the log: when the scope opens, if the checkpointed
- * object itself refers to it, else when the scope comes upon it. There is one for each depth of
- * nesting of a thread, used again and again.
+ * A scope that can roll back the entries added to its thread's {@link UndoLog} since it opened. Objects that cannot log
+ * their changes are copied into the log: when the scope opens, if the receiver refers to them directly, or else on
+ * first access. A thread has one instance per nesting depth, and reuses it.
  */
 final class LogScope extends Scope {
-    /** So many references may be looked at to drop one. */
+    /** The most references that are worth scanning for each reference that can be dropped. */
     private static final int WORTH = 4;
 
     private final UndoLog log;
@@ -36,16 +35,16 @@ final class LogScope extends Scope {
     private long outerEpoch;
     private long outerNewborn;
 
-    /** How many references are in entries of scopes within it about objects that it has saved, and none between. */
+    /** The number of references in nested scopes' entries that this scope's own entries make redundant. */
     private int savedAgain;
 
-    /** While it is looked for what must be copied before the call. */
+    /** Set while the scope makes the copies that precede the call. */
     private boolean opening;
 
-    /** Whether its entries were taken back; what is in the log since then is the outer scope's. */
+    /** Whether the scope was rolled back. Entries added since then belong to the enclosing scope. */
     private boolean undone;
 
-    /** Whether it is that of a journaled call. */
+    /** Whether this is the scope of a journaled call. */
     private boolean repeatable;
 
     /** Whether its changes are in a redo record. */
@@ -55,13 +54,13 @@ final class LogScope extends Scope {
 
     private @Nullable Set<Object> copied;
 
-    /** Knows the parameters that were looked through: those of a lambda come again and again. */
+    /** Remembers the parameters that were already searched, since a lambda gets the same ones repeatedly. */
     private @Nullable Wrappers wrappers;
 
     /** Null until something is touched. */
     private @Nullable ScopeTouches touches;
 
-    /** In the verification mode, the objects as a rollback has to leave them; else null. */
+    /** In verification mode, the state that a rollback must restore; otherwise null. */
     private @Nullable List<DeepCopy> expected;
 
     /** The failure of that verification, which is thrown when the scope has ended. */
@@ -75,9 +74,9 @@ final class LogScope extends Scope {
     /**
      * Opens a scope around a call.
      *
-     * @throws dev.reknit.StateCaptureException if it is the outermost and something cannot be copied; no scope is
-     *     open then
-     * @throws dev.reknit.CheckpointDeadlockException if the object's lock will not come
+     * @throws dev.reknit.StateCaptureException if this is the outermost scope and an object cannot be copied; no scope
+     *     is open then
+     * @throws dev.reknit.CheckpointDeadlockException if waiting for the object's lock would deadlock
      */
     static Scope open(CheckpointPlan plan, Object self, @Nullable Object @Nullable [] arguments) {
         UndoLog log = UndoLog.ofThread();
@@ -107,11 +106,12 @@ final class LogScope extends Scope {
     }
 
     /**
-     * Opens a scope around a call of an atomic unit. It has no lock of its own: the unit holds all of them.
+     * Opens a scope around an atomic call. The scope has no lock of its own: the transaction holds all locks.
      *
      * @param self null if the method is static
-     * @param unit that of this thread, or a new one, which ends with this scope
-     * @throws IllegalStateException if the unit is new and a scope is open around it, which could take back what the unit has decided
+     * @param unit this thread's transaction, or a new one that ends with this scope
+     * @throws IllegalStateException if the transaction is new and a scope is already open, whose rollback could undo
+     *     the committed transaction
      */
     static Scope open(
             CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments, HeldLocks unit) {
@@ -165,7 +165,7 @@ final class LogScope extends Scope {
         }
     }
 
-    /** An atomic call keeps each lock that it takes, so all its scopes have to restore a durable object locked here. */
+    /** A transaction keeps its locks, so its enclosing scopes must also restore a durable object first locked here. */
     private void expect(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
         List<DeepCopy> copies = new ArrayList<>();
         expected = copies;
@@ -186,7 +186,10 @@ final class LogScope extends Scope {
         }
     }
 
-    /** An atomic call has locked its woven arguments, and so the parts of those that are durable: all of these can be put back, also what logs nothing. */
+    /**
+     * Copies the untracked state in the arguments of an atomic call. The call has locked its woven arguments, and with
+     * them the parts of durable ones, so all of these can be rolled back.
+     */
     private void copyLocked(@Nullable Object self, @Nullable Object[] arguments) {
         copyPartsOf(self, arguments);
         for (Object each : arguments) {
@@ -209,7 +212,7 @@ final class LogScope extends Scope {
         }
     }
 
-    /** A part of the durable object of this scope is copied, also where the parameter only {@linkplain Wrappers holds} it. */
+    /** Copies a parameter, or an object that it {@linkplain Wrappers wraps}, if that is a part of the durable state. */
     void copyParts(Object parameter) {
         CommitListener owner = listener();
         if (owner != null && owner.restoresArguments() && Wrappers.isWorthALook(parameter)) {
@@ -228,7 +231,7 @@ final class LogScope extends Scope {
         return isPart;
     }
 
-    /** Called by the log. */
+    /** Resets this instance for a new call. Called by the log. */
     void begin(
             CheckpointPlan plan,
             @Nullable Object self,
@@ -269,10 +272,7 @@ final class LogScope extends Scope {
         }
     }
 
-    /**
-     * Copies an object that this scope came upon, and what it holds. Iterators are left alone: that
-     * the call comes upon one while it runs is because it iterates.
-     */
+    /** Copies an accessed object and its contents. A running call's iterators are skipped: it is just iterating. */
     void copy(Object object) {
         Set<Object> known = copied;
         if (known != null && known.contains(object)) {
@@ -284,7 +284,7 @@ final class LogScope extends Scope {
         }
     }
 
-    /** Whether the scope around has copied all that was copied at one time. */
+    /** Returns whether the enclosing scope has already copied every object in a snapshot. */
     boolean hasOuter(GraphSnapshot snapshot) {
         Set<Object> outer = log.scope(depth - 1).copied;
         return outer != null && snapshot.isWithin(outer);
@@ -346,7 +346,7 @@ final class LogScope extends Scope {
         }
     }
 
-    /** Whether a listener reads the log when this scope ends. An atomic unit reads it once, when it commits. */
+    /** Returns whether a listener reads the log when this scope ends. A transaction reads it only once, at commit. */
     private boolean isCommitPoint() {
         return log.unit() == null && (repeatable || (listener() != null && outermostOnItsObject() == this));
     }
@@ -403,7 +403,7 @@ final class LogScope extends Scope {
         return log;
     }
 
-    /** A call or unit around it that holds the object has copied the result, and tells of what it returns itself. */
+    /** Reports the result of the outermost call on the object only; an enclosing call has copied a nested result. */
     @Override
     public void returning(@Nullable Object result) {
         if (lock != null && heldBefore == 0) {
@@ -428,7 +428,7 @@ final class LogScope extends Scope {
                 restore(plan, null);
             }
         } catch (Throwable failure) {
-            // The test that the other policy is about to run threw: it will throw there, and fail the call.
+            // Another policy's result predicate threw. It will throw again in that policy, and fail the call.
             restoreFor(failure);
         } finally {
             reportTouches();
@@ -500,7 +500,9 @@ final class LogScope extends Scope {
         }
     }
 
-    /** If the test of the other policy throws, it will throw there, and fail the call. */
+    /**
+     * A result predicate that throws counts as a rejection: it will throw again in its own policy, and fail the call.
+     */
     private boolean rejects(CheckpointPlan called, @Nullable Object result) {
         try {
             return called.rejects().test(self, result);
@@ -509,7 +511,7 @@ final class LogScope extends Scope {
         }
     }
 
-    /** Of an object that nobody may change any more, changes are taken back. */
+    /** Rolls back and throws if the call has changed an object that no longer accepts changes. */
     private void refuseChanges() {
         String why = lock == null ? null : lock.refusal();
         if (why != null && !undone && log.mark() != referencesBefore && isChanged()) {
@@ -553,7 +555,7 @@ final class LogScope extends Scope {
         }
     }
 
-    /** Inner calls that had no stack left to end their scopes failed: this takes back what they did. */
+    /** Rolls back and closes the scopes of nested calls that overflowed the stack before they could close them. */
     private void endInner() {
         while (log.depth() > depth + 1) {
             LogScope inner = log.scope(log.depth() - 1);
@@ -619,7 +621,7 @@ final class LogScope extends Scope {
         if (touches != null && depth > 0) {
             withTouches(own -> own.rolledBack(touched));
             if (isCommitPoint()) {
-                // Of the restored objects, only those that keep() passes on need a touch before their copy.
+                // A restored object needs a touch from before its copy only if keep() passes that copy on.
                 touches().all().removeIf(each -> !each.reported && (known == null || !known.contains(each.object)));
             }
         }
@@ -635,9 +637,10 @@ final class LogScope extends Scope {
     }
 
     /**
-     * What was copied has again what it had, and an outer call may have got it in its hands meanwhile. So the copies stay in the
-     * log, as the outer scope's. Not those of collections: one may have logged single changes before it was copied, so the
-     * copy has not what it holds by now; it has itself copied anew before its next change.
+     * Passes the restored snapshots to the enclosing scope. They match their objects again, and the enclosing call may
+     * have obtained references to those objects meanwhile. Snapshots of tracked collections are excluded: a collection
+     * may have logged single changes before it was copied, so its snapshot is out of date. The collection requests a
+     * new copy before its next change.
      */
     private void keep(List<GraphSnapshot> taken, Set<Object> known) {
         LogScope outer = log.scope(depth - 1);
@@ -705,7 +708,7 @@ final class LogScope extends Scope {
         }
     }
 
-    /** What it has logged and copied is now the outer scope's. */
+    /** Transfers this scope's entries and copies to the enclosing scope. */
     private void handOver() {
         Set<Object> known = copied;
         boolean differs = known != null || log.arrays().saved() != arraysBefore;
@@ -718,10 +721,11 @@ final class LogScope extends Scope {
     }
 
     /**
-     * Whether so much can be dropped that it is worth to look through all it has, or else the scope around can drop it, too: the time for
-     * a deep recursion must not grow with the square of its depth. Does not depend on what is further out, nor does what is logged.
+     * Returns whether enough entries are redundant to justify scanning this scope's entries. Otherwise the enclosing
+     * scope can drop them later; this keeps a deep recursion from taking quadratic time. Neither this decision nor the
+     * entries depend on scopes further out.
      *
-     * @param differs whether there is something beside fields, of which it is not known
+     * @param differs whether the scope has copies or array entries, whose redundancy is not counted
      */
     private boolean isWorthDropping(boolean differs) {
         LogScope outer = log.scope(depth - 1);
@@ -736,7 +740,7 @@ final class LogScope extends Scope {
         return false;
     }
 
-    /** Adds the fewer to the more, so that what a deep recursion has met is not added anew at each level. */
+    /** Merges the smaller set into the larger, so that a deep recursion does not copy the set at each level. */
     private void take(Set<Object> known) {
         Set<Object> own = copied;
         if (own == null || own.size() < known.size()) {
@@ -760,7 +764,7 @@ final class LogScope extends Scope {
         return lock == object;
     }
 
-    /** This one, or one around it. */
+    /** Returns the outermost scope on the same object, which may be this one. */
     LogScope outermostOnItsObject() {
         LogScope outermost = lock == null ? null : log.outermostOn(lock);
         return outermost == null ? this : outermost;
@@ -775,12 +779,12 @@ final class LogScope extends Scope {
         return repeatable;
     }
 
-    /** The mark of the log when it was opened. */
+    /** Returns the position of the log at which this scope opened. */
     int start() {
         return referencesBefore;
     }
 
-    /** Notes that a scope within this one has an entry of so many references which this one does not need. */
+    /** Notes that a nested scope has added a redundant entry with this many references. */
     void savedAgain(int references) {
         savedAgain += references;
     }

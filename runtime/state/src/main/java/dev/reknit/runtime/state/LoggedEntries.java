@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The whole entries of an {@link UndoLog}, looked at from the newest to the oldest, and left as they are. */
+/** Read-only queries over the complete entries of an {@link UndoLog}, from the newest to the oldest. */
 final class LoggedEntries {
     private final EntryStack log;
 
@@ -98,7 +98,10 @@ final class LoggedEntries {
         }
     }
 
-    /** Whether the digest of an entry tells which part of a collection was changed. Not if it has many elements, of which any may have gone or moved. */
+    /**
+     * Returns whether an entry's hash identifies the changed position in a collection. That is not the case for an
+     * entry with many elements, any of which may have been removed or moved.
+     */
     private boolean tellsPlace(Undo how, int first, int end) {
         if (!how.isOfCollections) {
             return false;
@@ -134,7 +137,7 @@ final class LoggedEntries {
         }
     }
 
-    /** For each object with entries from a mark on, where the oldest of them begins. */
+    /** Returns the position of each object's oldest entry, among the entries from a position on. */
     Map<Object, Integer> oldestPositions(int from) {
         Map<Object, Integer> oldest = new IdentityHashMap<>();
         for (int end = log.mark(), numbers = log.numbersDone(); end > from; ) {

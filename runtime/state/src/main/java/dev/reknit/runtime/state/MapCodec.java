@@ -16,20 +16,19 @@ final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object>, MapC
         this.writable = writable;
     }
 
-    /** A map of its own. */
+    /** Returns a codec for a map that stores its own entries. */
     static MapCodec map() {
         return new MapCodec(true);
     }
 
-    /** A map that shows another one, or never changes. */
+    /** Returns a codec for a view of another map, or an immutable map. */
     static MapCodec view() {
         return new MapCodec(false);
     }
 
     @Override
     Entries read(Map<@Nullable Object, @Nullable Object> map) {
-        // The number of entries may be wrong where a collector or other threads remove some
-        // meanwhile.
+        // The size is only an estimate: the garbage collector or other threads may remove entries meanwhile.
         var keys = new java.util.ArrayList<@Nullable Object>(map.size());
         var values = new java.util.ArrayList<@Nullable Object>(map.size());
         for (Map.Entry<@Nullable Object, @Nullable Object> each : map.entrySet()) {
@@ -56,7 +55,7 @@ final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object>, MapC
         if (map instanceof SortedMap) {
             return inOrder;
         }
-        // Once it was filled anew, a hash table may iterate in another order than before.
+        // After it was refilled, a hash table may iterate in a different order.
         boolean same = inOrder || ((written || !writable) && sameEntries(map, saved));
         return same && (!writable || Refill.allFound(saved.keys(), map::containsKey));
     }

@@ -1,13 +1,17 @@
 package dev.reknit.runtime.state;
 
 /**
- * An object that bears a mark of the {@link Keeper} that knows it. Woven classes and tracked collections implement it; nobody else calls
- * the methods. What was woven before there were marks does not, and has to be compared to know whether it was changed.
+ * An object that carries the mark of its {@link Keeper}. Woven classes and tracked collections implement this
+ * interface, and only the runtime calls it. Classes woven by releases without marks do not implement it; their changes
+ * are found by comparison.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public interface Marked {
-    /** The mark, which is volatile; 0 if the object never had one. Negative if the next write outside of a scope is to be {@linkplain Keeper#written(Marked) told}. */
+    /**
+     * Returns the mark, which is volatile; 0 if the object never had one. It is negative if the next write outside a
+     * scope must be {@linkplain Keeper#written(Marked) reported}.
+     */
     long reknit$mark();
 
     /** Sets the mark. */

@@ -4,12 +4,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an object was reached: a step from where its owner is. Rendered only when something goes
- * wrong.
+ * The path by which an object was reached: its owner's path and one more step. Rendered only for errors.
  *
- * @param owner where the owner is; null for a root
- * @param step a {@link String} for a field or the root's name, the root's {@link Class}, an {@link Integer} for an element, a
- *     {@link Key} or a {@link Value}
+ * @param owner the owner's path; null for a root
+ * @param step a {@link String} for a field or the root's name, the root's {@link Class}, an {@link Integer} for an
+ *     element, a {@link Key} or a {@link Value}
  */
 record ObjectPath(@Nullable ObjectPath owner, Object step) {
     /** How many steps a path shows at each end. */

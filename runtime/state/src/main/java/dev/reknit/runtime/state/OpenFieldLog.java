@@ -3,32 +3,33 @@ package dev.reknit.runtime.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The barriers of fields that log nothing, such as public or inherited ones; called by woven code. They act on objects that bear a {@link Keeper}'s mark. A part
- * of a durable object may come to the code by a way that no other barrier sees, as from a transient index.
+ * The barriers for fields without their own undo entries, such as public or inherited fields; called by woven code.
+ * They act on objects that carry a {@link Keeper}'s mark. They are needed because code can reach a part of a durable
+ * object along a path without barriers, such as a transient index.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class OpenFieldLog {
     private OpenFieldLog() {}
 
-    /** In a scope, one is about to be written: its object is copied. */
+    /** Copies an object before such a field is written within a scope. */
     public static void writing(@Nullable Object object, UndoLog log) {
         reading(object, object, log);
     }
 
-    /** The same where the log is not at hand, as in constructors. */
+    /** Like {@link #writing(Object, UndoLog)}, for callers that do not have the log, such as constructors. */
     public static void writing(@Nullable Object object) {
         reading(object, object);
     }
 
-    /** In a scope, one was read: its value is copied, unless that logs its changes. */
+    /** Copies an untracked value that was read from such a field within a scope. */
     public static void reading(@Nullable Object holder, @Nullable Object value, UndoLog log) {
         if (holder instanceof Marked marked && marked.reknit$mark() != 0) {
             UndoLog.reach(value, log);
         }
     }
 
-    /** The same where the log is not at hand. */
+    /** Like {@link #reading(Object, Object, UndoLog)}, for callers that do not have the log. */
     public static void reading(@Nullable Object holder, @Nullable Object value) {
         UndoLog log = UndoLog.current();
         if (log != null) {
@@ -36,14 +37,14 @@ public final class OpenFieldLog {
         }
     }
 
-    /** Outside of scopes, one was written. */
+    /** Reports that such a field was written outside a scope. */
     public static void wrote(Object object) {
         if (object instanceof Marked marked && marked.reknit$mark() < 0) {
             Keeper.written(marked, true);
         }
     }
 
-    /** Outside of scopes, one was read. */
+    /** Reports that such a field was read outside a scope. */
     public static void handingOut(Object holder, @Nullable Object value) {
         if (holder instanceof Marked marked) {
             Keeper.handingOut(marked, value);

@@ -3,7 +3,7 @@ package dev.reknit.runtime.state;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The open scopes of one thread, each within the one before; those that were closed are kept for the next calls. */
+/** The stack of one thread's open scopes. Closed scopes are kept for reuse. */
 final class OpenScopes {
     private final UndoLog log;
     private final List<LogScope> scopes = new ArrayList<>();
@@ -13,7 +13,7 @@ final class OpenScopes {
         this.log = log;
     }
 
-    /** The one that will be the innermost as soon as it is {@linkplain #opened open}. */
+    /** Returns the scope that the next call of {@link #opened} makes the innermost. */
     LogScope next() {
         if (depth == scopes.size()) {
             scopes.add(new LogScope(log, depth));
@@ -25,17 +25,16 @@ final class OpenScopes {
         depth++;
     }
 
-    /** The innermost is open no more. */
+    /** Pops the innermost scope. */
     void closed() {
         depth--;
     }
 
-    /** How many are open. */
     int depth() {
         return depth;
     }
 
-    /** One that is open; 0 is the outermost. */
+    /** Returns an open scope; 0 is the outermost. */
     LogScope at(int at) {
         return scopes.get(at);
     }
@@ -44,14 +43,14 @@ final class OpenScopes {
         return scopes.get(depth - 1);
     }
 
-    /** The number of one that is not the innermost. */
+    /** Returns the epoch of an open scope other than the innermost. */
     long epochOf(int at) {
         return scopes.get(at + 1).outerEpoch();
     }
 
     /**
-     * The last one around the innermost whose number is not higher than another one: numbers rise from scope to scope. The outermost if
-     * all are higher.
+     * Returns the index of the deepest enclosing scope whose epoch is at most the given number, or 0 if there is none.
+     * Epochs increase with depth.
      */
     int lastUpTo(long number) {
         int low = 0;

@@ -5,9 +5,9 @@ import dev.reknit.runtime.event.StoreCode;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Tells of parts that are changed when the durable object is gone that they were saved with; once for each class. */
+/** Warns, once per class, about a part that is changed after its durable object was garbage collected. */
 final class Orphans {
-    /** A program with more has been told enough. */
+    /** Bounds the memory for remembering warnings; further classes are not reported. */
     private static final int MOST = 100;
 
     private static final Set<String> TOLD = ConcurrentHashMap.newKeySet();

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the mutable parts of locked durable objects that code can reach from an object. It stays out of other durable
  * objects, and follows an unwoven object only if that is a part or the starting point: a service may lead to the whole
- * program, so others get a {@linkplain KeptParts bounded search}. Runs while the log is {@linkplain UndoLog#pause paused}.
+ * program, so others get a {@linkplain KeptParts bounded search}. Runs while the log is {@linkplain UndoLog#pause
+ * paused}.
  */
 final class PartWalk implements Codec.References {
     private final List<StateParts> owners;
@@ -23,7 +24,7 @@ final class PartWalk implements Codec.References {
     private final Visitor visitor;
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
 
-    /** Objects that a part refers to. They go first, so that each is visited as a part if it is one. */
+    /** The objects that a part refers to. They are visited first, so that no part is mistaken for an outside object. */
     private final Deque<Object> parts = new ArrayDeque<>(4);
 
     private final Deque<Object> others = new ArrayDeque<>(4);
@@ -42,7 +43,7 @@ final class PartWalk implements Codec.References {
     }
 
     interface Visitor {
-        /** Takes a mutable object that is a part for certain, or may be one. */
+        /** Receives a mutable object that is, or may be, a part. */
         void visit(Object object, PartLayout layout, boolean certain);
     }
 

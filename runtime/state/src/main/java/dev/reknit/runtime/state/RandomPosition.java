@@ -8,15 +8,17 @@ import java.nio.ByteBuffer;
 import java.util.Random;
 
 /**
- * Where a {@link Random} is in its sequence. Its fields are closed, but a stream gets them, and public methods lead there again.
+ * The position of a {@link Random} in its sequence. The fields are inaccessible, so they are read by serialization, and
+ * restored through public methods.
  *
- * <p>Of the two numbers that {@link Random#nextGaussian} makes at once, the second may wait for its next call. It can only be made again where it
- * was made, so the position is that one, and how many steps were taken since. The generator is linear congruential (Knuth, The Art of Computer
- * Programming, 3.2.1), so it can be run backwards to find it.
+ * <p>{@link Random#nextGaussian} generates two numbers at once, and keeps the second for its next call. That pending
+ * number can only be reproduced by generating it again. So the position is the seed from which the pair was generated,
+ * plus the number of steps since. The generator is linear congruential (Knuth, The Art of Computer Programming, 3.2.1),
+ * so it can be run backwards to find that seed.
  *
- * @param seed what the generator has, there
- * @param waits whether a number waits
- * @param steps how many to take from there
+ * @param seed the generator's internal seed at that point
+ * @param waits whether a Gaussian number is pending
+ * @param steps how many steps to advance after generating the pair
  * @hidden Internal; not part of the API.
  */
 public record RandomPosition(long seed, boolean waits, int steps) {
@@ -30,13 +32,14 @@ public record RandomPosition(long seed, boolean waits, int steps) {
 
     private static final int MOST_STEPS = 1 << 22;
 
-    /** In a stream: a boolean, a double, a long, and one byte for the end. */
+    /** The size of the serialized fields: a boolean, a double and a long. One end marker follows them. */
     private static final int FIELDS = 1 + Double.BYTES + Long.BYTES;
 
     /**
-     * Reads it.
+     * Reads the position of a generator.
      *
-     * @throws StateCaptureException if it cannot be read: of a subclass, and if a number has waited for longer than four million others
+     * @throws StateCaptureException for a subclass, or if a Gaussian number has been pending for more than four million
+     *     steps
      */
     public static RandomPosition of(Random random) {
         if (random.getClass() != Random.class) {
@@ -84,7 +87,9 @@ public record RandomPosition(long seed, boolean waits, int steps) {
         return seed * MULTIPLIER + ADDEND & MASK;
     }
 
-    /** The second number that is made from a seed on; not a number if these two are not taken. */
+    /**
+     * Returns the second Gaussian number of the pair that follows a seed, or NaN if the polar method rejects the pair.
+     */
     private static double second(long seed) {
         long first = next(seed);
         long second = next(first);
@@ -101,7 +106,7 @@ public record RandomPosition(long seed, boolean waits, int steps) {
         return 2 * (((high >>> 22 << 27) + (low >>> 21)) * 0x1.0p-53) - 1;
     }
 
-    /** Has a generator go on from here. */
+    /** Moves a generator to this position. */
     public void set(Random random) {
         random.setSeed(seed ^ MULTIPLIER);
         if (waits) {

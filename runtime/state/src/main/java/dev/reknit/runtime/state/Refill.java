@@ -3,11 +3,11 @@ package dev.reknit.runtime.state;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Fills a collection that was emptied, past the elements that cannot be added. */
+/** Refills a cleared collection, and continues after elements that cannot be added. */
 final class Refill {
     private @Nullable RuntimeException first;
 
-    /** Adds one. */
+    /** Adds one element, and remembers the first failure. */
     void attempt(Runnable addition) {
         try {
             addition.run();
@@ -16,7 +16,7 @@ final class Refill {
         }
     }
 
-    /** Throws what the first that could not be added threw. */
+    /** Throws the first failure, if there was one. */
     void finish() {
         if (first != null) {
             throw first;
@@ -24,9 +24,8 @@ final class Refill {
     }
 
     /**
-     * Whether each of some elements that are in a hash table is found there. One whose hash cannot
-     * be computed counts as found: it was put there before its hash failed, and could not be put
-     * there again.
+     * Returns whether a hash table finds each of the given elements. An element whose {@code hashCode} throws counts as
+     * found: it was added before that began to fail, and could not be added again.
      */
     static boolean allFound(@Nullable Object[] elements, Predicate<@Nullable Object> in) {
         for (Object each : elements) {

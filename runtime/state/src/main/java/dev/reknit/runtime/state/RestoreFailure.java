@@ -9,20 +9,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part that is not restored.
+ * A part of the state that was not restored.
  *
- * @param reason why not, for a reader
- * @param cause what restoring or capturing it threw; null if nothing did
- * @param uncertain whether it may be as it was, since nobody knows what it was
+ * @param reason the reason, for messages
+ * @param cause the exception from capturing or restoring it, or null
+ * @param uncertain whether it may be unchanged: it was never captured, so that is unknown
  */
 record RestoreFailure(
         ObjectPath place, String reason, @Nullable Throwable cause, boolean uncertain) {
     private static final int LISTED = 8;
 
     /**
-     * A part that could not be put back.
+     * Creates the failure for a part that could not be restored.
      *
-     * @param cause what that threw; null if the part took what was saved and does not hold it
+     * @param cause the exception; null if writing succeeded, but the part still differs from its saved contents
      */
     static RestoreFailure of(ObjectPath place, @Nullable Throwable cause) {
         String reason = cause == null ? "it does not accept its former elements" : cause.toString();
@@ -39,7 +39,7 @@ record RestoreFailure(
         return damages.isEmpty() ? "" : list(damages, each -> each.place().toString());
     }
 
-    /** The exception that tells the caller of at least one damage. */
+    /** Creates the exception that reports one or more failures to the caller. */
     static StateRestoreException exception(Site site, List<RestoreFailure> damages) {
         List<RestoreFailure> certain =
                 damages.stream().filter(each -> !each.uncertain).toList();
@@ -56,8 +56,8 @@ record RestoreFailure(
     }
 
     /**
-     * Attaches what went wrong in restoring to the failure that the state was restored for: even to one that has many
-     * others to be read.
+     * Attaches a rollback failure to the exception that caused the rollback. The first one is attached even if that
+     * exception already has many suppressed ones.
      */
     static void attach(Throwable failure, Throwable broken) {
         try {
@@ -80,7 +80,7 @@ record RestoreFailure(
     }
 
     private static String list(List<RestoreFailure> damages, Function<RestoreFailure, String> describe) {
-        // What several calls met is there several times.
+        // A part that several calls accessed occurs several times.
         List<String> all = damages.stream().map(describe).distinct().toList();
         String listed = all.stream().limit(LISTED).collect(Collectors.joining(", "));
         return all.size() > LISTED ? listed + " and " + (all.size() - LISTED) + " more" : listed;

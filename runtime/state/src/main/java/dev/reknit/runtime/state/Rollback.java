@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What comes of taking back entries: how much was put back, and what could not be. Used again and again. */
+/** The progress of a rollback: how much was restored, and the failures. One instance is reused for each rollback. */
 final class Rollback {
-    /** Ends passes over tables whose keys have another hash each time. */
+    /** Stops the passes if keys return a different hash code each time. */
     private static final int MOST_PASSES = 100;
 
     private List<GraphSnapshot> snapshots = List.of();
@@ -22,14 +22,14 @@ final class Rollback {
     private final List<Runnable> toLog = new ArrayList<>(0);
     private final Map<GraphSnapshot, Damaged> damaged = new IdentityHashMap<>(0);
 
-    /** What could not be put back of a snapshot, and which of that no other entry can mend. */
+    /** The failures of a snapshot, and those among them that no other entry can fix. */
     private record Damaged(List<RestoreFailure> all, List<RestoreFailure> lasting) {}
 
     /**
-     * Begins.
+     * Begins a rollback.
      *
-     * @param damages takes what could not be put back
-     * @param snapshots takes what had been copied
+     * @param damages collects the failures
+     * @param snapshots collects the restored snapshots
      */
     void begin(List<RestoreFailure> damages, List<GraphSnapshot> snapshots) {
         this.damages = damages;
@@ -37,17 +37,17 @@ final class Rollback {
         restored = 0;
     }
 
-    /** An entry was taken back. */
+    /** Counts an entry that was undone. */
     void count() {
         restored++;
     }
 
-    /** An entry could not be taken back. */
+    /** Records an entry that could not be undone. */
     void failed(Undo entry, Throwable failure) {
         damages.add(RestoreFailure.of(new ObjectPath(null, entry.toString()), failure));
     }
 
-    /** The entry that is being taken back is what was copied at one time. */
+    /** Restores the snapshot of the current entry. */
     void restore(GraphSnapshot snapshot) {
         snapshots.add(snapshot);
         restored += snapshot.objects() - 1;
@@ -82,7 +82,7 @@ final class Rollback {
         return left;
     }
 
-    /** Has tables find their keys again that were restored before their keys were. */
+    /** Rehashes the tables that were restored before their keys. */
     void settle() {
         if (!damaged.isEmpty()) {
             restoreAgain();
@@ -96,7 +96,10 @@ final class Rollback {
         }
     }
 
-    /** A tree that was filled while its keys still had the fields of the failed call has another order, or fewer entries. Of several copies, the oldest counts. */
+    /**
+     * Restores failed tables again. A tree that was refilled while its keys still had the values of the failed call may
+     * have the wrong order, or too few entries. Of several copies, the oldest is used.
+     */
     private void restoreAgain() {
         Set<Object> older = Collections.newSetFromMap(new IdentityHashMap<>());
         for (int i = snapshots.size() - 1; i >= 0; i--) {
@@ -112,7 +115,7 @@ final class Rollback {
         }
     }
 
-    /** Ends, and lets go of everything. */
+    /** Ends the rollback, and drops all references. */
     void end() {
         if (!ofTouches.isEmpty()) {
             snapshots.removeIf(ofTouches::contains);
@@ -130,14 +133,14 @@ final class Rollback {
         toLog.add(task);
     }
 
-    /** Runs those tasks, that of the oldest entry first. */
+    /** Runs the tasks of {@link #logAgain}, starting with that of the oldest entry. */
     void runLogging() {
         while (!toLog.isEmpty()) {
             toLog.remove(toLog.size() - 1).run();
         }
     }
 
-    /** How many objects and changes were put back. */
+    /** Returns the number of objects and changes that were restored. */
     int restored() {
         return restored;
     }

@@ -18,7 +18,7 @@ final class Saved<T, S> {
         this.place = place;
     }
 
-    /** The same with what the object holds by now; as it is if that cannot be read. */
+    /** Returns a new copy of the object's current contents, or this copy if they cannot be read. */
     Saved<T, S> anew() {
         try {
             return new Saved<>(codec, object, codec.read(object), place);
@@ -31,7 +31,7 @@ final class Saved<T, S> {
         return contents;
     }
 
-    /** Names the objects that the contents refer to. */
+    /** Enumerates the objects that the contents refer to. */
     void references(Codec.References to) {
         codec.references(contents, to);
     }
@@ -44,7 +44,7 @@ final class Saved<T, S> {
         return codec.asksOthers();
     }
 
-    /** What went wrong last; null if nothing has. */
+    /** Returns the last failure, or null. */
     @Nullable
     Throwable failure() {
         return failure;
@@ -64,7 +64,7 @@ final class Saved<T, S> {
         }
     }
 
-    /** Tells of the fields that were written since. */
+    /** Reports the fields that differ from this copy. */
     void tellReplaced(WrittenValues to) {
         try {
             codec.tellReplaced(object, contents, to);
@@ -75,7 +75,7 @@ final class Saved<T, S> {
         }
     }
 
-    /** Has a table find its keys again; whether there was anything to do. */
+    /** Rehashes a table if necessary, and returns whether it was. */
     boolean settle() {
         try {
             return codec.settle(object);
@@ -85,7 +85,7 @@ final class Saved<T, S> {
         }
     }
 
-    /** Puts the contents back. */
+    /** Restores the contents. */
     void write() {
         try {
             written = true;

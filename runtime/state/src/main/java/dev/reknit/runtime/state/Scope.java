@@ -3,9 +3,9 @@ package dev.reknit.runtime.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a checkpointed method, from its entry to its end. Exactly one of the methods that end it is
- * called, once, on the thread that {@linkplain CheckpointGate#open opened} the scope; none of them
- * throws, but for those of calls that returned on an object which may not be changed any more: what they changed is taken back then.
+ * One call of a checkpointed method, from entry to exit. The thread that {@linkplain CheckpointGate#open opened} the
+ * scope calls exactly one of the ending methods, once. These do not throw unless they say so, or the call has changed
+ * an object that no longer accepts changes; the call is rolled back then.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -35,13 +35,13 @@ public abstract class Scope {
 
     Scope() {}
 
-    /** Where the body logs what it changes; null if the call is not guarded. Does not end the scope. */
+    /** Returns the log for the body's changes, or null if the call is not guarded. Does not end the scope. */
     public abstract @Nullable UndoLog log();
 
     /**
-     * The body threw. Restores the state if the failure is one to restore for, and ends the scope;
-     * the caller throws the failure on. What could not be restored is attached to it as a
-     * suppressed {@link dev.reknit.StateRestoreException}.
+     * Ends the scope after the body has thrown, and rolls back if the exception calls for that. The caller rethrows the
+     * exception. Parts that could not be restored are attached to it as a suppressed
+     * {@link dev.reknit.StateRestoreException}.
      */
     public abstract void failed(Throwable failure);
 
@@ -51,31 +51,32 @@ public abstract class Scope {
         return false;
     }
 
-    /** The body of a durable object's method returned an object, which the caller may change later. Does not end the scope. */
+    /** Notes the result of a durable object's method, which the caller may change later. Does not end the scope. */
     public void returning(@Nullable Object result) {}
 
-    /** The body returned: ends the scope and leaves the state as it is. */
+    /** Ends the scope after the body has returned, and keeps its changes. */
     public abstract void succeeded();
 
     /**
-     * The body of a method whose results another policy judges returned. Restores the state if
-     * {@code Retry.on} or {@code Redundant.accept} rejects the result, since the method, or an
-     * alternate, is then to start from the state that the call found; ends the scope.
+     * Ends the scope of a method whose result another policy tests. Rolls back if {@code Retry.on} or
+     * {@code Redundant.accept} rejects the result, so that the next attempt or alternate starts from the original
+     * state.
      */
     public abstract void succeeded(@Nullable Object result);
 
     /**
-     * The same for the outermost method of an atomic unit, which is {@linkplain HeldLocks#commit committed} before the scope ends, unless the result is
-     * rejected.
+     * Like {@link #succeeded(Object)}, for the outermost method of a transaction, which is {@linkplain HeldLocks#commit
+     * committed} before the scope ends unless the result is rejected.
      *
-     * @throws RuntimeException what kept it from being committed; all that it changed is as it was
+     * @throws RuntimeException if the commit fails; all changes are rolled back then
      */
     public abstract void succeeded(@Nullable Object result, HeldLocks unit);
 
     /**
-     * The transaction around an atomic unit commits. The same as {@link #succeeded(Object, HeldLocks)}, but there is no result.
+     * Like {@link #succeeded(Object, HeldLocks)}, without a result. Called when an enclosing external transaction
+     * commits.
      *
-     * @throws RuntimeException what kept it from being committed; all that it changed is as it was
+     * @throws RuntimeException if the commit fails; all changes are rolled back then
      */
     public abstract void committed(HeldLocks unit);
 

@@ -4,19 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Numbers for the scopes of one thread: never used twice in this process, and each is higher than those before. */
+/** Generates the epochs of one thread's scopes. They increase, and are unique within the process. */
 final class ScopeIds {
     private static final long FEWEST = 1 << 16;
     private static final long MOST = 1L << 40;
     private static final AtomicLong NEXT = new AtomicLong(1);
 
-    /** From here up to the limit numbers are this thread's, and no other one's. */
+    /** The start of this thread's current range of numbers, which ends before {@code limit}. */
     private long first;
 
     private long next;
     private long limit;
 
-    /** Those before that were used up since the outermost scope was opened; each is twice as large as the one before it. */
+    /** The ranges that were used up since the outermost scope opened. Each is twice as large as its predecessor. */
     private final List<Lot> usedUp = new ArrayList<>(0);
 
     private record Lot(long first, long limit) {
@@ -25,7 +25,7 @@ final class ScopeIds {
         }
     }
 
-    /** The number of a scope that is within no other one. */
+    /** Returns the epoch for a new outermost scope. */
     long outermost() {
         if (!usedUp.isEmpty()) {
             usedUp.clear();
@@ -33,7 +33,7 @@ final class ScopeIds {
         return next();
     }
 
-    /** The number of a scope that is opened now. */
+    /** Returns the epoch for a new scope. */
     long next() {
         if (next == limit) {
             draw();
@@ -51,7 +51,7 @@ final class ScopeIds {
         limit = first + count;
     }
 
-    /** Whether a number was given to a scope of this thread which is open, or which is within one that is. */
+    /** Returns whether a number lies in a range that this thread has used since its outermost scope opened. */
     boolean isOwn(long number) {
         if (number >= first && number < limit) {
             return true;
@@ -64,7 +64,7 @@ final class ScopeIds {
         return false;
     }
 
-    /** Whether a number was given to a scope that is open, or to one that was opened within it by the same thread. */
+    /** Returns whether a number is the epoch of an open scope, or of a scope that this thread opened within it. */
     boolean isWithin(long scope, long number) {
         return number == scope || (number > scope && isOwn(number));
     }

@@ -7,13 +7,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the log that one thread writes to while it is in a scope. Code that is woven asks for it before it writes anything, in scopes or not, so it is
- * found by the number of the thread in a table, which takes half the time that a {@link ThreadLocal} does. A place belongs to the first thread that
- * comes for it, until that has ended. Threads that come later have to share it, and then all that lead there ask their thread locals.
+ * Holds the log that one thread writes to while it is in a scope. Woven code looks the log up before every write, in a
+ * scope or not. So slots are found by thread id in a table, which takes half the time of a {@link ThreadLocal}. A table
+ * position belongs to the first thread that claims it, until that thread ends. After a collision, all threads that map
+ * to the position use their thread-local variable instead.
  *
- * <p>Outside of scopes even that is too much for a setter. So each thread has a flag, and while that is down, one byte says that there is no log. The
- * thread raises it before it opens a scope. Another one may come to share the flag at any time, so raising and lowering are atomic. To spare calls
- * that, the flag is not lowered when a scope ends, but when the thread has asked in vain a few times in a row.
+ * <p>Outside scopes, even that lookup is too slow for a setter. So each thread has a one-byte flag; while it is clear,
+ * the thread has no log. The thread sets it before it opens a scope. Another thread may start sharing the flag at any
+ * time, so it is set and cleared atomically. To spare each call that cost, the flag is not cleared when a scope ends,
+ * but after several consecutive lookups that found no log.
  */
 final class ScopeSlot {
     private static final int COUNT = 1 << 10;
@@ -21,8 +23,9 @@ final class ScopeSlot {
     private static final VarHandle PLACE = MethodHandles.arrayElementVarHandle(ScopeSlot[].class);
 
     /**
-     * From the flag of one thread to that of the next: more than a line of the cache. It is odd, so threads with one flag have one place. To multiply by it takes
-     * two instructions less than to shift, as HotSpot's compiler has it.
+     * The distance between the flags of consecutive threads: more than a cache line. It is odd, so threads that share a
+     * flag also share a table position. In HotSpot's compiled code, this multiplication takes two instructions fewer
+     * than a shift.
      */
     private static final long STRIDE = 75;
 
@@ -33,13 +36,13 @@ final class ScopeSlot {
     private static final byte UP = 1;
     private static final byte UP_FOR_EVER = 2;
 
-    /** Asking so many times in vain costs about what it does to lower the flag and raise it again. */
+    /** This many fruitless lookups cost about as much as clearing the flag and setting it again. */
     static final int PATIENCE = 16;
 
-    /** Stands where no thread has been. */
+    /** Marks a position that no thread has claimed. */
     private static final ScopeSlot FREE = new ScopeSlot(null);
 
-    /** Stands where several have been. */
+    /** Marks a position on which threads have collided. */
     private static final ScopeSlot SHARED = new ScopeSlot(null);
 
     static {
@@ -52,26 +55,26 @@ final class ScopeSlot {
     @Nullable
     UndoLog active;
 
-    /** How often the thread may still ask in vain before the flag is lowered; 0 while a scope is open. */
+    /** The remaining fruitless lookups before the flag is cleared; 0 while a scope is open. */
     int patience = PATIENCE;
 
     private ScopeSlot(@Nullable Thread thread) {
         this.thread = thread;
     }
 
-    /** A new one for this thread, in the place of the one that it may have. */
+    /** Creates a slot for this thread, replacing any previous one. */
     static ScopeSlot ofThread() {
         ScopeSlot created = new ScopeSlot(Thread.currentThread());
         created.enter();
         return created;
     }
 
-    /** One that is in no table, and never has a log. */
+    /** Creates a slot that is not in the table, and never has a log. */
     static ScopeSlot ofNobody() {
         return new ScopeSlot(null);
     }
 
-    /** Takes its place in the table, if the thread that it is for can have it. */
+    /** Claims this thread's table position, or marks it as shared if another live thread has it. */
     void enter() {
         Thread self = Objects.requireNonNull(thread);
         int place = place(self);
@@ -90,7 +93,7 @@ final class ScopeSlot {
         }
     }
 
-    /** This thread is about to open a scope. */
+    /** Sets the flag, before this thread opens a scope. */
     void opening() {
         raise();
         patience = 0;
@@ -104,8 +107,9 @@ final class ScopeSlot {
     }
 
     /**
-     * The flag of this thread; 0 if it is down. Both branches do the same. Behind the test of its class, HotSpot's compiler keeps the thread in a
-     * register; without it, a loop loads the thread from the stack for each write. {@code StateOutsideBenchmark} shows the difference.
+     * Returns this thread's flag; 0 if it is clear. The two branches are identical on purpose. After the class test,
+     * HotSpot's compiler keeps the thread in a register; without it, a loop reloads the thread from the stack for each
+     * write. {@code StateOutsideBenchmark} shows the difference.
      */
     @SuppressWarnings("DuplicateBranches")
     static int flag() {
@@ -113,7 +117,7 @@ final class ScopeSlot {
         return thread.getClass() == Thread.class ? FLAGS[flag(thread)] : FLAGS[flag(thread)];
     }
 
-    /** The log that this thread writes to; null where it is in no scope. */
+    /** Returns this thread's log, or null if it is in no scope. */
     static @Nullable UndoLog current() {
         Thread thread = Thread.currentThread();
         return FLAGS[flag(thread)] == DOWN ? null : find(thread);
@@ -131,7 +135,7 @@ final class ScopeSlot {
         return log;
     }
 
-    /** The log that another thread writes to; null where it is in no scope, or that cannot be told. */
+    /** Returns another thread's log; null if that thread is in no scope, or shares its table position. */
     static @Nullable UndoLog of(Thread thread) {
         ScopeSlot slot = (ScopeSlot) PLACE.getVolatile(ALL, place(thread));
         return slot.thread == thread ? slot.active : null;

@@ -15,10 +15,13 @@ final class ScopeTouches {
     private final List<Touch> all = new ArrayList<>(4);
     private final Map<Object, Touch> byObject = new IdentityHashMap<>(4);
 
-    /** Those that have {@linkplain Touch#recent recent} contents. */
+    /** The touches that have {@linkplain Touch#recent recent} contents. */
     private final List<Touch> recent = new ArrayList<>(4);
 
-    /** The objects seen by a walk over the whole states of so many owners. Later walks stop at them. */
+    /**
+     * The objects seen by a traversal of the whole states of {@code coveredOwners} owners. Later traversals stop at
+     * them.
+     */
     private Set<Object> covered = Set.of();
 
     private int coveredOwners;
@@ -38,7 +41,7 @@ final class ScopeTouches {
         return touch != null && touch.recent != null;
     }
 
-    /** Copies an object unless that is done; returns whether it did. */
+    /** Copies an object unless it has a current copy. Returns whether a copy was made. */
     boolean add(Object object, PartLayout layout, boolean certain) {
         Touch touch = byObject.get(object);
         if (touch == null) {
@@ -134,14 +137,17 @@ final class ScopeTouches {
         all.forEach(each -> each.recent = null);
     }
 
-    /** The log has shrunk: its next entries are newer than all touches. */
+    /**
+     * Moves touches back to the end of the log after it has shrunk, so that new entries count as newer than all
+     * touches.
+     */
     void limitPositions() {
         for (int i = all.size() - 1; i >= 0 && all.get(i).position > log.mark(); i--) {
             all.get(i).position = log.mark();
         }
     }
 
-    /** Takes over the touches of an inner scope, except where it has an older copy. */
+    /** Takes over the touches of an inner scope, except for objects of which this scope has an older copy. */
     void adopt(ScopeTouches inner) {
         for (Touch each : inner.all) {
             List<Saved<?, ?>> contents = each.recent;

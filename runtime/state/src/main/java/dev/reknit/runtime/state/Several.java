@@ -3,16 +3,16 @@ package dev.reknit.runtime.state;
 import java.util.function.Consumer;
 
 /**
- * What an {@link Undo} names where an entry is about more than one object. A class, since each entry is asked for it,
- * and that is quicker.
+ * A group of objects, for an {@link Undo} entry that covers more than one. It is a class rather than an interface
+ * because every entry is tested for it, and a class test is faster.
  *
  * @hidden Internal; not part of the API.
  */
 public abstract class Several {
-    /** Gives each. */
+    /** Enumerates the objects. */
     public abstract void forEach(Consumer<Object> to);
 
-    /** Gives those of which it cannot be said that they hold what they held. */
+    /** Enumerates the objects that are not known to be unchanged. */
     public void forEachChanged(Consumer<Object> to) {
         forEach(to);
     }

@@ -3,7 +3,7 @@ package dev.reknit.runtime.state;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What was copied at one time. */
+/** Undoes an entry that holds a {@link GraphSnapshot}. */
 final class SnapshotUndo extends Undo {
     static final Undo SNAPSHOT = new SnapshotUndo();
 

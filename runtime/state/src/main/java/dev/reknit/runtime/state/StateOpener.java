@@ -3,7 +3,7 @@ package dev.reknit.runtime.state;
 import dev.reknit.runtime.PackageOpener;
 
 /**
- * Passes on what is open to the module {@code dev.reknit.state}.
+ * Opens an application's package to another module, given that it is open to {@code dev.reknit.state}.
  *
  * @hidden Internal; not part of the API.
  */

@@ -21,7 +21,7 @@ public abstract class StateParts {
     /** The fixed cost of a copy, in references visited by a search. */
     private static final int COPY = 16;
 
-    /** By identity. */
+    /** The objects that checkpoints do not know, by identity; null until needed. */
     private @Nullable Cache<Object, Candidate> candidates;
 
     private long searchCost;
@@ -41,7 +41,7 @@ public abstract class StateParts {
         private long spent;
     }
 
-    /** Creates one that has not searched yet. */
+    /** Creates an instance that has not searched yet. */
     protected StateParts() {}
 
     /** The durable object; null if it was collected. */
@@ -67,7 +67,7 @@ public abstract class StateParts {
     /** An estimate of the number of parts. */
     protected abstract long size();
 
-    /** The code at a place has caused so many objects and elements to be copied that the user should know. */
+    /** Warns that the code at a place has caused this many objects and elements to be copied. */
     protected abstract void reportExpensive(String place, long size);
 
     final Membership membership(Object object) {
@@ -83,8 +83,8 @@ public abstract class StateParts {
     }
 
     /**
-     * Whether an object was not copied, since this was last asked, because an earlier search did not find it. It may
-     * have become a part after that search.
+     * Returns, and resets, whether an object was left uncopied because an earlier search did not find it. It may have
+     * become a part after that search.
      */
     public final boolean takeAssumedOutside() {
         boolean any = assumedOutside;
@@ -99,7 +99,10 @@ public abstract class StateParts {
         return first;
     }
 
-    /** Whether a call has done so since this was last asked. Only a comparison of the whole state finds all their writes. */
+    /**
+     * Returns, and resets, whether a call has waited for other threads. Only a comparison of the whole state finds all
+     * their writes.
+     */
     public final boolean takeJoined() {
         boolean any = joined;
         joined = false;
@@ -122,10 +125,11 @@ public abstract class StateParts {
     }
 
     /**
-     * Finds the unknown parts.
+     * Searches the state for unknown parts.
      *
      * @param removed objects that the running call may have removed from the state
-     * @param wanted are outside from now on if they are not found, unless they are new: the call may still add those
+     * @param wanted objects that count as outside the state if they are not found, except those first seen in this
+     *     call, which may still add them
      */
     final void search(List<Object> removed, List<Object> wanted, Object call) {
         PartWalk walk = new PartWalk(List.of(this), PartWalk.Depth.ALL, Set.of(), (part, layout, certain) -> {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The copy of one object that a scope has {@linkplain Touches touched}. */
 final class Touch {
-    /** So many primitives are copied in the time that one reference takes. */
+    /** Copying this many primitives takes as long as copying one reference. */
     private static final int PRIMITIVES = 100;
 
     final Object object;
@@ -22,7 +22,7 @@ final class Touch {
     /** Whether the object is known to be a part of the state. */
     boolean certain;
 
-    /** Whether a change was reported. A checkpoint may have it, so the old contents are a change, too. */
+    /** Whether a change was reported. A checkpoint may contain it, so restoring the old contents is a change too. */
     boolean reported;
 
     /** The contents that a rollback restores. */
@@ -51,7 +51,8 @@ final class Touch {
     }
 
     /**
-     * Reads an object; null if that fails and it is no part, as with a cache that another thread is changing.
+     * Reads an object. Returns null if that fails and the object is not a part, such as a cache that another thread is
+     * changing.
      *
      * @throws StateCaptureException if a part cannot be read
      */
@@ -97,7 +98,9 @@ final class Touch {
         return object instanceof Collection<?> all ? all.size() : object instanceof Map<?, ?> map ? map.size() : 1;
     }
 
-    /** Restores Reknit's own fields, which a copier overwrites if it copies all fields of another object to this one. */
+    /**
+     * Restores Reknit's own fields, which a copier overwrites if it copies all fields of another object to this one.
+     */
     void restoreIdentity() {
         if (object instanceof Marked marked) {
             Keeper.restore(marked, mark);
@@ -107,7 +110,7 @@ final class Touch {
         }
     }
 
-    /** The present contents. */
+    /** Returns a new copy of the object's current contents. */
     List<Saved<?, ?>> now() {
         List<Saved<?, ?>> now = new ArrayList<>(before);
         now.replaceAll(Saved::anew);

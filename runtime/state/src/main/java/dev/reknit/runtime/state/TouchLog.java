@@ -51,14 +51,14 @@ public final class TouchLog {
                 && (parent == null || TypeRules.isJdk(parent) || hasMarker(parent));
     }
 
-    /** The running code has just created an object, which therefore needs no copy. */
+    /** Notes that the running code has just created an object, which therefore needs no copy. */
     public static void created(Object object, @Nullable UndoLog log) {
         if (log != null) {
             log.touches().skip(Touches.storage(object));
         }
     }
 
-    /** The JDK may write to an object, but not to those that it refers to. */
+    /** Called before the JDK may write to an object, but not to the objects that it refers to. */
     public static void writing(@Nullable Object target, @Nullable UndoLog log) {
         if (log != null && target != null && !(target instanceof TrackedCollection)) {
             log.touches().forgetSearches();

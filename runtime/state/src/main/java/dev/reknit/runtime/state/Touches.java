@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * and later walks stop at once.
  */
 final class Touches {
-    /** So many references make a touch worth a warning. */
+    /** A touch that visits this many references is reported as expensive. */
     private static final int EXPENSIVE = 10_000;
 
     private final UndoLog log;
@@ -64,7 +64,7 @@ final class Touches {
         this.log = log;
     }
 
-    /** An object needs no copy in the innermost scope. */
+    /** Notes that an object needs no copy in the innermost scope. */
     void skip(Object object) {
         enterEpoch();
         skipped[nextSkipped++ & (skipped.length - 1)] = object;
@@ -135,7 +135,7 @@ final class Touches {
         }
     }
 
-    /** Copies the parts that an unwoven object or class has kept. */
+    /** Copies the parts to which an unwoven object or class has retained references. */
     void touchKept(Object holder) {
         if (!KeptParts.mayBeIn(holder)
                 || !findOwners()
@@ -158,7 +158,7 @@ final class Touches {
         }
     }
 
-    /** Code is changing an untracked object, through which it may hand a part to a service. */
+    /** Discards the search results: code is changing an untracked object, and may pass a part to a service that way. */
     void forgetSearches() {
         searched = null;
     }
@@ -192,7 +192,7 @@ final class Touches {
         }
     }
 
-    /** Spares calls on services and caches the walk. */
+    /** Returns false for objects that cannot lead to a part, so that calls on services and caches need no traversal. */
     private boolean mayLeadToPart(Object object, Role role, Depth depth) {
         if (depth == Depth.ALL || (role != Role.MUTABLE && role != Role.UNWOVEN)) {
             return true;
@@ -201,7 +201,7 @@ final class Touches {
         return membership == Membership.PART || (membership == Membership.UNKNOWN && role == Role.MUTABLE);
     }
 
-    /** Whether the log has a complete copy of an object. That of a woven one lacks the logged fields. */
+    /** Returns whether the log has a complete copy of an object. The copy of a woven object lacks its logged fields. */
     private boolean isCopied(LogScope scope, Object object) {
         if (object instanceof Marked || !scope.hasCopied(object)) {
             return false;
@@ -327,7 +327,7 @@ final class Touches {
         }
     }
 
-    /** A scope has ended. */
+    /** Resets the per-scope caches. Called when a scope has ended. */
     void closed() {
         forked &= log.depth() > 0;
         if (skippedIn != 0) {

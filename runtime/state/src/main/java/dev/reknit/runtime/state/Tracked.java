@@ -3,31 +3,33 @@ package dev.reknit.runtime.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What woven classes implement whose objects log their own changes. The methods are written by the
- * weaver; nobody else calls them.
+ * Implemented by woven classes whose objects log their own changes. The weaver generates the methods, and only the
+ * runtime calls them.
  *
- * <p>Each class of an object's class hierarchy is a level of its own, with a stamp and code for its
- * own fields; of the methods below, that of the lowest class is called, and hands on to the ones
- * above.
+ * <p>Each class in an object's hierarchy is a <i>level</i>, with its own stamp and its own code for the fields that it
+ * declares. The most specific implementation of a method delegates to its superclass.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public interface Tracked {
     /**
-     * Puts back the fields of one level, taking them from the log.
+     * Restores the fields of one level from the log.
      *
-     * @param level how many superclasses the level's class has
-     * @param stamp the level's, from before the fields were saved
+     * @param level the number of superclasses of the level's class
+     * @param stamp the level's stamp from before the fields were saved
      */
     void reknit$undo(int level, long stamp, UndoLog log);
 
-    /** Shows the log what the fields hold that may be of a kind that is copied. */
+    /** Passes to the log the value of each field that may hold an untracked object. */
     void reknit$reach(UndoLog log);
 
-    /** The lock of the object's checkpointed methods; null until the first of them was called. */
+    /** Returns the lock of the object's checkpointed methods; null before the first such call. */
     @Nullable
     InstanceLock reknit$lock();
 
-    /** Keeps the lock; called once, under a lock of the runtime. Null makes of a clone an object that was neither locked nor saved. */
+    /**
+     * Stores the lock. Called once, under a lock of the runtime. Passing null resets a clone, so that it has neither a
+     * lock nor a stamp.
+     */
     void reknit$lock(@Nullable InstanceLock lock);
 }

@@ -8,19 +8,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which fields of one class woven code logs. The weaver writes the names of those that it does not
- * (others than the class's own code may write them) into a constant of the class; and into another one those that it does log,
- * though not for code which it has not seen: that of subclasses elsewhere.
+ * Describes which fields of one class woven code logs. The weaver lists the exceptions in two constants of the class:
+ * the fields that are not logged, because code outside the class may write them, and the fields that are logged, except
+ * in subclasses that the weaver has not seen.
  *
- * @param woven whether there are any
- * @param copied the names of the others
- * @param near the names of those that subclasses may write
+ * @param woven whether the class logs any fields
+ * @param copied the names of the fields that are not logged
+ * @param near the names of the logged fields that subclasses may write
  */
 record TrackedFields(boolean woven, Set<String> copied, Set<String> near) {
-    /** The constant, which every tracked class has, with the names of the fields that are copied, separated by commas. */
+    /** The name of the constant that lists the copied fields, separated by commas. Every tracked class has it. */
     static final String COPIED = "reknit$copied";
 
-    /** The constant, which only a class with such fields has, with the names of those that subclasses may write. */
+    /** The name of the constant that lists the fields that subclasses may write. It is absent if there are none. */
     static final String NEAR = "reknit$near";
 
     private static final TrackedFields NONE = new TrackedFields(false, Set.of(), Set.of());
@@ -32,7 +32,7 @@ record TrackedFields(boolean woven, Set<String> copied, Set<String> near) {
         }
     };
 
-    /** Those of a class, without its superclasses. */
+    /** Returns the description of a class, excluding its superclasses. */
     static TrackedFields of(Class<?> type) {
         return OF.get(type);
     }
@@ -61,15 +61,15 @@ record TrackedFields(boolean woven, Set<String> copied, Set<String> near) {
         return names == null || names.isEmpty() ? Set.of() : Set.of(names.split(","));
     }
 
-    /** Whether the changes of every field of the class's state are logged, or there is none. */
+    /** Returns whether the class is woven, and logs all of its state fields. */
     boolean all() {
         return woven && copied.isEmpty();
     }
 
     /**
-     * Whether changes of a field are logged.
+     * Returns whether changes of a field are logged.
      *
-     * @param extended whether the object is of a subclass of which the code logs nothing
+     * @param extended whether the object is an instance of an unwoven subclass
      */
     boolean logs(Field field, boolean extended) {
         return woven

@@ -6,9 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of types that are not looked into: those of the JDK, and a few that everybody uses.
- * By name, so that none is loaded for being mentioned. What is captured, and how, is in {@link
- * JdkCodecs}.
+ * The rules for types whose fields are not inspected: those of the JDK, and a few common library types. Rules are keyed
+ * by name, so that no class is loaded merely for being listed. {@link JdkCodecs} defines the types that are captured.
  */
 final class TypeRules {
     private static final Map<String, Rule> RULES = new HashMap<>();
@@ -16,23 +15,22 @@ final class TypeRules {
     private static final Rule UNHEARD_OF =
             new Rule(Kind.REFUSED, Reach.EXACT, "a JDK class whose state is inaccessible", null);
 
-    /** For which other types than the named one a rule is. */
+    /** The types to which a rule applies besides the named one. */
     enum Reach {
         /** None. */
         EXACT,
         /** Subtypes in the JDK that have no rule of their own. */
         JDK,
-        /** All subtypes; those of the application are not looked into. */
+        /** All subtypes, including the application's, whose fields are then not inspected. */
         ALL
     }
 
     /**
      * A rule.
      *
-     * @param kind {@link Kind#UNKNOWN} for a class that holds nothing itself, and whose subclasses
-     *     may
-     * @param reason why it is refused; else empty
-     * @param codec how its contents are saved, if it is captured
+     * @param kind {@link Kind#UNKNOWN} for a class that has no state itself, but whose subclasses may
+     * @param reason why the type is rejected; otherwise empty
+     * @param codec saves its contents, if it is captured
      */
     record Rule(
             Kind kind, Reach reach, String reason, @Nullable Codec<?, ?> codec) {}
@@ -61,8 +59,7 @@ final class TypeRules {
             java.nio.file.FileSystem java.nio.file.FileStore java.security.Key java.security.cert.Certificate
             java.lang.ProcessHandle java.net.http.HttpRequest
             """);
-        // Not part of the state: what a thread took it gives back itself, and services are not
-        // taken back.
+        // Not part of the state: a thread releases its own locks, and services are not rolled back.
         share(Reach.ALL, """
             java.util.concurrent.locks.Lock java.util.concurrent.locks.ReadWriteLock
             java.util.concurrent.locks.Condition java.util.concurrent.locks.StampedLock
@@ -80,7 +77,7 @@ final class TypeRules {
             java.util.concurrent.atomic.AtomicLongFieldUpdater
             java.util.concurrent.atomic.AtomicReferenceFieldUpdater
             """);
-        // Holds nothing that is not in a subclass.
+        // Classes that have no state of their own.
         for (String each : names("""
             java.lang.Object java.lang.Number java.lang.Record java.lang.Enum java.util.AbstractCollection java.util.AbstractList
             java.util.AbstractSequentialList java.util.AbstractSet java.util.AbstractQueue java.util.AbstractMap
@@ -155,13 +152,13 @@ final class TypeRules {
         if (rule != null) {
             return rule;
         }
-        // All of java.time is immutable, but for this.
+        // All of java.time is immutable, except this builder.
         return name.startsWith("java.time.") && !name.equals("java.time.format.DateTimeFormatterBuilder")
                 ? RULES.get("java.util.UUID")
                 : null;
     }
 
-    /** The rule for instances of a class; null if they are to be looked into. */
+    /** Returns the rule for instances of a class, or null if their fields are to be inspected. */
     static @Nullable Rule find(Class<?> type) {
         boolean jdk = isJdk(type);
         Rule rule = named(type.getName());
@@ -171,7 +168,7 @@ final class TypeRules {
         if (jdk) {
             return rule != null ? rule : UNHEARD_OF;
         }
-        // Of a subclass of a collection the fields are saved, too.
+        // The fields of a collection's subclass are saved too.
         return rule != null && rule.kind() == Kind.CAPTURED ? null : rule;
     }
 
@@ -193,10 +190,7 @@ final class TypeRules {
         return null;
     }
 
-    /**
-     * Whether a class is the platform's: its modules are closed, and its fields are not looked
-     * into.
-     */
+    /** Returns whether a class belongs to the JDK, whose modules are closed to reflection. */
     static boolean isJdk(Class<?> type) {
         ClassLoader loader = type.getClassLoader();
         return (loader == null || loader == ClassLoader.getPlatformClassLoader())

@@ -3,14 +3,14 @@ package dev.reknit.runtime.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one kind of entry in an {@link UndoLog} is taken back. Entries hold what was there <em>before</em>
- * a change and are written before it is made, so taking one back twice, or one whose change never
- * happened, does no harm. Without state, safe for use by several threads.
+ * Undoes one kind of entry in an {@link UndoLog}. An entry holds the value from <em>before</em> a change, and is
+ * written before the change is made. So undoing an entry twice, or one whose change never happened, is harmless.
+ * Stateless and thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public abstract class Undo {
-    // What each kind answers is asked once: these are looked at for each entry of each journaled call.
+    // Cached results of the methods below, which are needed for each entry of each journaled call.
     final boolean isOfFields = isIn(Digested.FIELDS);
     final boolean isOfCollections = isIn(Digested.COLLECTIONS);
     final int apart = numbersApart();
@@ -19,59 +19,61 @@ public abstract class Undo {
     final boolean isAboutState = isAboutState();
 
     /**
-     * Takes from the log what was put in, the last first, and puts it back where it was. What it
-     * throws is told to the caller as a part that could not be restored; the other entries are taken
-     * back all the same.
+     * Reads the entry's values from the log, in reverse order of writing, and restores them. An exception is reported
+     * to the caller as a part that could not be restored; the other entries are still undone.
      */
     protected abstract void undo(UndoLog log) throws Throwable;
 
     /**
-     * Whether the scope around one that ends and keeps its changes has an older entry that puts
-     * the same back. Takes from the log what it looks at.
+     * Returns whether this entry of a successfully ending scope is redundant, because the enclosing scope has an older
+     * one for the same location. May read the entry's values from the log.
      */
     boolean isNeedless(UndoLog log, LogScope ending) {
         return false;
     }
 
-    /** How many of the numbers that were put in last say nothing about the state. */
+    /** Returns how many of the entry's last numbers are bookkeeping, and so excluded from hashes. */
     int numbersApart() {
         return 0;
     }
 
-    /** Whether the reference that was put in last is the object that was changed, which is no value: a woven one, or the log of a collection. */
+    /**
+     * Returns whether the entry's last reference is the changed object itself (a woven object, or the log of a
+     * collection) rather than a value.
+     */
     protected boolean endsWithHolder() {
         return false;
     }
 
-    /** Whether a hash of some entries is made of this one, too. */
+    /** Returns whether this kind of entry contributes to the given hash. */
     protected boolean isIn(Digested which) {
         return which != Digested.COLLECTIONS;
     }
 
-    /** Whether its entries are about any state, so that it is asked what was {@link #changed}. */
+    /** Returns whether the entries describe state, so that {@link #changed} applies to them. */
     protected boolean isAboutState() {
         return true;
     }
 
     /**
-     * Which object the entry is about, so that it is known what a call changed.
+     * Identifies the object that an entry changes.
      *
-     * @param first the reference that was put in first; null if there is none
-     * @param last the one that was put in last
-     * @return the object; {@link Several} objects; this itself where it cannot tell
+     * @param first the entry's first reference; null if it has none
+     * @param last the entry's last reference
+     * @return the object, a {@link Several}, or this instance if the object is unknown
      */
     protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
         return first instanceof TrackedCollection ? first : this;
     }
 
-    /** Whether the numbers of the entry say where in a collection it is about. */
+    /** Returns whether the entry's numbers identify a position in a collection. */
     protected boolean hasIndex() {
         return false;
     }
 
     /**
-     * Where in the entry the key is that it is about, or the element of a set: 1 for the second reference, -2 for the last but one, 0 if it is about
-     * the whole object.
+     * Returns the position of the changed key or set element among the entry's references: 1 for the second, -2 for the
+     * second to last, and 0 if the entry covers the whole object.
      */
     protected int keyAt() {
         return 0;

@@ -5,44 +5,46 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The undo log of one thread. While a checkpointed call runs, woven code and {@linkplain TrackedCollection tracked collections} write
- * the old value to this log before they change anything. So a rollback costs what was changed, and beginning a call costs nothing
- * that grows with the state.
+ * The undo log of one thread. While a checkpointed call runs, woven code and {@linkplain TrackedCollection tracked
+ * collections} write the old value to this log before they change anything. So the cost of a rollback is proportional
+ * to the changes, and the cost of beginning a call is independent of the size of the state.
  *
  * <h2>Entries</h2>
  *
- * <p>An {@linkplain EntryStack entry} has the old value, not the change, and is written before the change. Undoing an entry twice does
- * no harm, nor does undoing a change that never happened. So a rollback may run out of stack or memory, and go on later. Entries are
- * undone from the newest to the oldest.
+ * <p>An {@linkplain EntryStack entry} holds the old value, and is written before the change. Undoing an entry twice is
+ * harmless, and so is undoing a change that never happened. A rollback that runs out of stack or memory can therefore
+ * be resumed later. Entries are undone from the newest to the oldest.
  *
  * <h2>Scopes</h2>
  *
- * <p>Each checkpointed call opens a {@linkplain LogScope scope}. If the call fails, the entries of its scope are undone. If it returns, they
- * belong to the enclosing scope. A scope undoes everything that its thread changed, not only what is reachable from its object:
- * finding that out would take a walk over the state.
+ * <p>Each checkpointed call opens a {@linkplain LogScope scope}. If the call fails, the entries of its scope are
+ * undone. If it returns, they belong to the enclosing scope. A scope undoes every change of its thread, not only
+ * changes to objects that are reachable from the receiver: testing reachability would require a traversal of the state.
  *
- * <p>When an inner scope ends, entries are dropped if the enclosing scope has an older one for the same place. So a call with a million
- * short ones in it does not log a field a million times. Only the directly enclosing scope decides which entries are dropped: the hash of
- * a journaled call is made of its entries, and has to be the same when recovery runs the call alone.
+ * <p>When an inner scope ends, an entry is dropped if the enclosing scope has an older one for the same location. So a
+ * call that makes a million nested calls does not log a field a million times. Only the directly enclosing scope
+ * decides which entries are dropped: the hash of a journaled call is computed from its entries, and must be the same
+ * when recovery replays the call on its own.
  *
  * <h2>Epochs</h2>
  *
- * <p>An object is saved once in a scope. It then has the number of that scope, the <i>epoch</i>, as its <i>stamp</i>. Epochs are never used
- * twice in a process, not even after a rollback, and an inner scope has a higher one than those around it. So the stamp of an
- * inner scope that has returned counts in the enclosing one, though nothing is written when a scope ends. A stamp must not outlive its entry:
- * undoing the entry restores the stamp from before. Stamps of other threads mean nothing here. The object is saved again, which is
- * harmless, since the oldest entry is undone last. For {@link InterimChanges}, open scopes may get a higher stamp than their numbers.
+ * <p>An object is saved once per scope. It then carries the number of that scope, the <i>epoch</i>, as its
+ * <i>stamp</i>. Epochs are never reused in a process, not even after a rollback, and an inner scope has a higher epoch
+ * than its enclosing scopes. So the stamp of an inner scope that has returned stays valid in the enclosing scope,
+ * without any write when the inner scope ends. A stamp must not outlive its entry: undoing the entry restores the
+ * previous stamp. Stamps of other threads are ignored, and the object is saved again. That is harmless, since the
+ * oldest entry is undone last. {@link InterimChanges} may give open scopes a stamp that is higher than their numbers.
  *
  * <h2>Arrays and copies</h2>
  *
- * <p>{@link ArrayMarks} logs elements one by one, until that would take as much memory as a copy of the array. Objects that cannot log their changes
- * are copied as {@link GraphSnapshot}s: when the scope opens, if the checkpointed object refers to them itself, or else when woven
- * code reads them or a tracked collection hands them out. Copying all of them at the beginning would cost a walk over the whole state
- * for one {@code Date} in a corner of it.
+ * <p>{@link ArrayMarks} logs elements one by one, until that would take as much memory as a copy of the array. Objects
+ * that cannot log their changes are copied into {@link GraphSnapshot}s: when the scope opens, if the receiver refers to
+ * them directly, or else when woven code reads them or a tracked collection returns them. Copying all of them up front
+ * would traverse the whole state to find a single {@code Date}.
  *
- * <p>{@link Touches} finds the changes that code without barriers makes to durable objects.
+ * <p>{@link Touches} finds the changes that code without write barriers makes to durable objects.
  *
- * <p>Belongs to one thread.
+ * <p>Not thread-safe: each thread has its own log.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -53,44 +55,44 @@ public final class UndoLog extends EntryStack {
     /** The number of the innermost scope. */
     private long epoch;
 
-    /** What objects are stamped with: that, or the renewed one if it is higher. */
+    /** The stamp that saved objects get: the higher of {@code epoch} and {@code renewed}. */
     private long stamping;
 
     private long renewed;
 
-    /** The mark of objects that are created now; 0 if nothing keeps them. */
+    /** The initial mark of new objects; 0 if no keeper tracks them. */
     private long newborn;
 
     private final ScopeIds epochs = new ScopeIds();
 
-    /** The class of the object that was met last and need not be copied. */
+    /** A one-entry cache: the last class whose instances were found to need no copy. */
     private @Nullable Class<?> notCopied;
 
-    /** Has this while there is a scope, but not while one is rolled back. */
+    /** Refers to this log while a scope is open, except during a rollback. */
     private final ScopeSlot slot;
 
-    /** While the state is read or put back, methods of the application that this calls open no scopes. */
+    /** Set while the state is copied or restored. Application methods that run meanwhile open no scopes. */
     private boolean busy;
 
-    /** Since looking for needless entries failed for want of stack. */
+    /** Set once the removal of redundant entries has run out of stack or memory; no more entries are dropped then. */
     private boolean keepsAll;
 
-    /** What the atomic unit has locked that this thread is in; null outside of one. */
+    /** The locks of the thread's current transaction; null outside a transaction. */
     private @Nullable HeldLocks unit;
 
-    /** Null outside of a {@linkplain #beginRepeatable repeatable} call. */
+    /** Receives the values that a {@linkplain #beginRepeatable replayable} call writes; null outside such a call. */
     private @Nullable WrittenValues written;
 
-    /** The mark of objects that this call creates. */
+    /** The initial mark of objects that the replayable call creates. */
     private long repeatedNewborn;
 
-    /** The journal of the running call that logs effects; null outside of one. */
+    /** The journal of the running call that logs effects; null outside such a call. */
     private @Nullable RedoListener redo;
 
-    /** The log that the thread had when the initializer of a class began, which has this one; null for others. */
+    /** If this log serves a class initializer, the log that the thread used before; otherwise null. */
     private @Nullable UndoLog suspended;
 
-    /** How many more initializers run within that one. */
+    /** The number of class initializers that are nested within that initializer. */
     private int initializers;
 
     private final OpenScopes scopes = new OpenScopes(this);
@@ -104,30 +106,31 @@ public final class UndoLog extends EntryStack {
         this.slot = slot;
     }
 
-    /** The log to write to; null where this thread is in no scope. */
+    /** Returns the log to write to, or null if this thread is in no scope. */
     public static @Nullable UndoLog current() {
         return ScopeSlot.current();
     }
 
     /**
-     * 0 if this thread is in no scope; else {@link #current} has to tell. Does not test the flag, so that the compiler learns of each woven method by itself
-     * whether it is called in scopes, and leaves out of the others all that it takes to find the log.
+     * Returns 0 if this thread is certainly in no scope; for any other value, {@link #current} decides. The caller
+     * tests the flag, so that the JIT compiler profiles each woven method separately, and omits the log lookup from
+     * methods that never run in a scope.
      */
     public static int flag() {
         return ScopeSlot.flag();
     }
 
-    /** Whether this thread is in no scope, not even one that is rolled back. */
+    /** Returns whether this thread has no open scope. A scope that is being rolled back counts as open. */
     public static boolean isOutside() {
         return LOGS.get().depth() == 0;
     }
 
-    /** The same, by the thread's locals. */
+    /** Like {@link #current}, but always looks the log up in the thread-local variable. */
     static @Nullable UndoLog ofLocals() {
         return LOGS.get().slot.active;
     }
 
-    /** The log of this thread, made if need be. */
+    /** Returns the log of this thread, and creates it on first use. */
     static UndoLog ofThread() {
         UndoLog log = LOGS.get();
         if (log == NONE) {
@@ -137,7 +140,7 @@ public final class UndoLog extends EntryStack {
         return log;
     }
 
-    /** Whether a scope is open on an object of which a kind of listener is told. */
+    /** Returns whether a scope is open on an object whose listener is of the given class. */
     public boolean isWithin(Class<? extends CommitListener> kind) {
         for (int i = 0; i < depth(); i++) {
             if (kind.isInstance(scope(i).listener())) {
@@ -163,7 +166,10 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** The initializer of a woven class begins: up to {@link #endInitializer}, this thread is in none of the scopes that it has open. */
+    /**
+     * Suspends this thread's open scopes until {@link #endInitializer}. Called when the initializer of a woven class
+     * begins.
+     */
     public static void beginInitializer() {
         UndoLog log = LOGS.get();
         if (log.depth() > 0) {
@@ -175,7 +181,7 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** It has ended, in whichever way. */
+    /** Resumes the suspended scopes. Called when the initializer ends, normally or with an exception. */
     public static void endInitializer() {
         UndoLog log = LOGS.get();
         UndoLog before = log.suspended;
@@ -195,7 +201,7 @@ public final class UndoLog extends EntryStack {
         return epoch;
     }
 
-    /** Objects are saved again when they are written next, in all scopes that are open. */
+    /** Invalidates all stamps, so that every open scope saves an object again on its next write. */
     void renewEpoch() {
         renewed = epochs.next();
         stamping = renewed;
@@ -205,7 +211,7 @@ public final class UndoLog extends EntryStack {
         return touches;
     }
 
-    /** Whether the innermost scope has changed an untracked collection of the state that it has only touched. */
+    /** Returns whether the innermost scope has changed an untracked collection that it has touched but not copied. */
     public boolean hasChangedTouchedCollection() {
         return scopes.innermost().hasChangedTouchedCollection();
     }
@@ -214,7 +220,10 @@ public final class UndoLog extends EntryStack {
         return interim;
     }
 
-    /** The scope of a {@linkplain #beginRepeatable repeatable} call is about to be opened: those around it {@linkplain InterimChanges tell} what they have changed. */
+    /**
+     * Makes the open scopes {@linkplain InterimChanges report} their changes so far. Called before the scope of a
+     * {@linkplain #beginRepeatable replayable} call opens.
+     */
     public void beforeRepeatable() {
         for (int i = 0; i < depth(); i++) {
             scope(i).reportRecentTouches();
@@ -223,8 +232,8 @@ public final class UndoLog extends EntryStack {
     }
 
     /**
-     * The mark that an object begins with which this thread creates; 0 for none. What a call on a durable object creates may become part of its state,
-     * so it is watched from the beginning.
+     * Returns the initial mark for an object that this thread creates, or 0 for none. An object that is created in a
+     * call on a durable object may become part of its state, so it is watched from the start.
      */
     public static long newborn() {
         UndoLog log = current();
@@ -232,9 +241,10 @@ public final class UndoLog extends EntryStack {
     }
 
     /**
-     * The innermost scope is of a call that recovery will make again, up to {@link #endRepeatable} or the end of the outermost scope.
+     * Marks the innermost scope as that of a call that recovery will replay, until {@link #endRepeatable} or the end of
+     * the outermost scope.
      *
-     * @param to is told what this thread gives to collections
+     * @param to receives the values that this thread adds to collections
      */
     public void beginRepeatable(WrittenValues to) {
         written = to;
@@ -248,14 +258,14 @@ public final class UndoLog extends EntryStack {
 
     /** Marks the innermost scope as that of a journaled call that logs effects, up to {@link #endRedo}. */
     public void beginRedo(RedoListener journal) {
-        // A call with an entry is never overtaken while it waits on its monitor.
+        // Add an empty entry: a call that has an entry is never overtaken while it waits on its monitor.
         begin(0, 0);
         end(NOTHING);
         redo = journal;
         scopes.innermost().beginRepeatable();
     }
 
-    /** Notes that the body of that call has ended. */
+    /** Ends the period that {@link #beginRedo} began. Called when the body of the call has ended. */
     public void endRedo() {
         redo = null;
     }
@@ -270,26 +280,27 @@ public final class UndoLog extends EntryStack {
         return scopes.innermost().isCommitted();
     }
 
-    /** That call has ended. */
+    /** Ends the period that {@link #beginRepeatable} began. */
     public void endRepeatable() {
         written = null;
     }
 
     /**
-     * Whether nobody has to be told of a write that is not logged, such as that of a constructor: recovery makes it again, and the next checkpoint has
-     * the object as a whole, since none has it yet.
+     * Returns whether an unlogged write to an object, such as a constructor's, needs no notification. That holds for an
+     * object that the current replayable call created: recovery replays the write, and the next checkpoint saves the
+     * whole object, because no earlier checkpoint contains it.
      */
     boolean repeatsWritesOf(Marked object) {
         return written != null && object.reknit$mark() == repeatedNewborn;
     }
 
-    /** What is told of the repeatable call that this thread is in; null outside of one, and while nothing is logged. */
+    /** Returns the recorder of this thread's replayable call; null outside such a call, and while logging is paused. */
     public static @Nullable WrittenValues repeatable() {
         UndoLog log = current();
         return log == null ? null : log.written;
     }
 
-    /** A collection gets an element, a key or a value. */
+    /** Records that an element, a key or a value is added to a collection. */
     public static void given(@Nullable Object value) {
         WrittenValues to = repeatable();
         if (to != null) {
@@ -297,7 +308,7 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** A map gets a key and a value. */
+    /** Records that a key and a value are added to a map. */
     public static void given(@Nullable Object key, @Nullable Object value) {
         WrittenValues to = repeatable();
         if (to != null) {
@@ -306,7 +317,7 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** A map gets a value for a key that it has, or that is told of by itself. */
+    /** Records that a map gets a value for a key that it already has, or that is recorded separately. */
     public static void mapped(@Nullable Object key, @Nullable Object value) {
         WrittenValues to = repeatable();
         if (to != null) {
@@ -322,13 +333,13 @@ public final class UndoLog extends EntryStack {
     }
 
     /**
-     * Ends the entry of an object's fields; called by woven code, which then has it bear the epoch.
+     * Completes the entry for an object's fields. Called by woven code, which then stamps the object with the epoch.
      *
-     * @param level of which of its classes
-     * @param stamp what it bore
+     * @param level identifies the class in the object's hierarchy that declares the fields
+     * @param stamp the object's previous stamp
      */
     public void end(Tracked object, int level, long stamp) {
-        // The last reference that was announced is for the object.
+        // The caller has reserved the last reference slot for the object.
         put(object);
         put((long) level);
         put(stamp);
@@ -344,16 +355,16 @@ public final class UndoLog extends EntryStack {
         return epochs;
     }
 
-    // ---- taking back
+    // ---- rollback
 
     /**
-     * Takes back all entries down to a mark. Where there is no stack or memory left, what is taken
-     * back is gone from the log, and the rest can be taken back by another call.
+     * Undoes all entries down to a mark. If stack or memory runs out, the entries that were undone are gone from the
+     * log, and another call can undo the rest.
      *
-     * @param damages takes what could not be put back
-     * @param taken takes what had been copied, the last first
-     * @param touched copies to restore in turn with the entries, the oldest first
-     * @return how many objects and changes were put back
+     * @param damages collects the failures to restore an object
+     * @param taken collects the restored snapshots, newest first
+     * @param touched copies to restore in order with the entries, oldest first
+     * @return the number of objects and changes that were restored
      */
     int undoTo(int toReferences, List<RestoreFailure> damages, List<GraphSnapshot> taken, List<Touch> touched) {
         UndoLog before = slot.active;
@@ -370,7 +381,7 @@ public final class UndoLog extends EntryStack {
             }
             rollback.settle();
         } catch (VirtualMachineError exhausted) {
-            // What is known of arrays may be about entries that are gone.
+            // The array marks may now refer to entries that are gone.
             keepsAll = true;
             throw exhausted;
         } finally {
@@ -381,12 +392,15 @@ public final class UndoLog extends EntryStack {
         return rollback.restored();
     }
 
-    /** An entry that is being taken back still matters to the scope around: a task logs it anew, once all of its scope are gone. */
+    /**
+     * Schedules a task that logs an entry again, once all entries of the failing scope are undone. For an entry that
+     * the enclosing scope still needs.
+     */
     public void logAgain(Runnable task) {
         rollback.logAgain(task);
     }
 
-    /** The rollback that is going on. */
+    /** Returns the state of the rollback in progress. */
     Rollback rollback() {
         return rollback;
     }
@@ -405,9 +419,9 @@ public final class UndoLog extends EntryStack {
     }
 
     /**
-     * Drops what the innermost scope logged, which ends and keeps its changes, where the scope around
-     * it has an older entry that puts the same back. So a long call with many short ones in it has
-     * one copy of what they all use.
+     * Drops those entries of the innermost scope, which is ending successfully, for which the enclosing scope has an
+     * older entry for the same location. So a long call with many nested calls keeps one copy of the data that they all
+     * use.
      */
     void dropNeedless(int toReferences, LogScope ending) {
         if (keepsAll) {
@@ -427,7 +441,7 @@ public final class UndoLog extends EntryStack {
             ending.entriesDropped();
             arrays.saveSpent();
         } catch (VirtualMachineError exhausted) {
-            // Entries too many do no harm.
+            // Redundant entries are harmless.
             keepsAll = true;
         }
     }
@@ -460,7 +474,7 @@ public final class UndoLog extends EntryStack {
         return scopes.at(at);
     }
 
-    /** Ends the innermost scope; what it logged is the next outer one's. */
+    /** Closes the innermost scope. Its entries now belong to the enclosing scope. */
     void close(long outerEpoch, long outerNewborn) {
         scopes.closed();
         touches.closed();
@@ -479,19 +493,22 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    // ---- atomic units
+    // ---- transactions
 
-    /** That of this thread; null outside of one. */
+    /** Returns the locks of the calling thread's transaction, or null outside a transaction. */
     static @Nullable HeldLocks unitOfThread() {
         return LOGS.get().unit;
     }
 
-    /** What the atomic unit has locked that this thread is in; null outside of one. */
+    /** Returns the locks of the current transaction, or null outside a transaction. */
     public @Nullable HeldLocks unit() {
         return unit;
     }
 
-    /** A unit begins, which ends with the outermost scope. Its locks are given up before all else that is done then. */
+    /**
+     * Begins a transaction, which ends with the outermost scope. Its locks are released before any other deferred task
+     * runs.
+     */
     void begin(HeldLocks begun) {
         afterwards.add(0, this::endUnit);
         unit = begun;
@@ -505,7 +522,7 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** A call within others gives up a lock, or leaves it to the unit. */
+    /** Releases the lock of a nested call, or passes it to the transaction if there is one. */
     void leave(InstanceLock lock, int heldBefore) {
         HeldLocks around = unit;
         if (around == null) {
@@ -515,9 +532,12 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    // ---- what the scopes are for
+    // ---- deferred tasks, queries and copies
 
-    /** Has something done when the outermost scope has ended and its lock is given up; not if there is no memory for that. */
+    /**
+     * Defers a task until the outermost scope has ended and its lock is released. The task is lost if memory runs out
+     * here.
+     */
     public void afterwards(Runnable task) {
         afterwards.add(task);
     }
@@ -527,7 +547,9 @@ public final class UndoLog extends EntryStack {
         ofThread().afterwards(task);
     }
 
-    /** No scope is open any more. The end of a unit, which is one of the tasks, may add others. */
+    /**
+     * Runs the deferred tasks after the last scope has closed. The task that ends a transaction may add further tasks.
+     */
     void ended() {
         while (!afterwards.isEmpty()) {
             List<Runnable> tasks = List.copyOf(afterwards);
@@ -541,13 +563,15 @@ public final class UndoLog extends EntryStack {
         return scopes.depth() > 1 && scopes.epochOf(scopes.lastUpTo(number)) == number;
     }
 
-    /** Whether this thread takes back what it did in a call on the object that a keeper is for: that is no change then. */
+    /**
+     * Returns whether this thread is rolling back a call on a keeper's object. Its writes do not count as changes then.
+     */
     static boolean isTakingBack(Keeper keeper) {
         UndoLog log = LOGS.get();
         return log.busy && log.isIn(keeper);
     }
 
-    /** Whether this thread makes a call on the object that a keeper is for. */
+    /** Returns whether this thread has a scope or a transaction lock on a keeper's object. */
     boolean isIn(Keeper keeper) {
         for (int i = 0; i < scopes.depth(); i++) {
             if (scopes.at(i).isOf(keeper)) {
@@ -558,7 +582,7 @@ public final class UndoLog extends EntryStack {
         return around != null && around.holds(keeper);
     }
 
-    /** Whether this thread makes a call on the object that a lock is for. */
+    /** Returns whether this thread has a scope on the object that a lock guards. */
     static boolean isThreadIn(InstanceLock lock) {
         UndoLog log = current();
         return log != null && log.outermostOn(lock) != null;
@@ -588,12 +612,12 @@ public final class UndoLog extends EntryStack {
         return null;
     }
 
-    /** Whether the state is being read or put back. */
+    /** Returns whether the state is being copied or restored. */
     boolean isBusy() {
         return busy;
     }
 
-    /** Reads the state, which may call methods of the application and tracked collections: these log nothing meanwhile. */
+    /** Completes a capture with logging paused, since it may call application methods and tracked collections. */
     GraphSnapshot read(Capture capture) {
         boolean busyBefore = busy;
         UndoLog before = slot.active;
@@ -608,10 +632,10 @@ public final class UndoLog extends EntryStack {
     }
 
     /**
-     * The same for whoever saves or compares the state in a scope, up to {@link #resume}. What a call logs must not depend on that: recovery compares
-     * it, and saves nothing.
+     * Pauses logging until {@link #resume}, for code that saves or compares the state within a scope. The entries of a
+     * call must not depend on such work: recovery compares them, and saves nothing.
      *
-     * @return null if this thread is in no scope, or has paused already
+     * @return the paused log; null if this thread is in no scope, or has already paused
      */
     public static @Nullable UndoLog pause() {
         UndoLog log = current();
@@ -622,7 +646,7 @@ public final class UndoLog extends EntryStack {
         return log;
     }
 
-    /** Takes what {@link #pause} has returned. */
+    /** Resumes logging, given the result of {@link #pause}. */
     public static void resume(@Nullable UndoLog paused) {
         if (paused != null) {
             paused.slot.active = paused;
@@ -630,7 +654,7 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** Whether this thread is in a scope, and reads or puts back the state for the runtime. */
+    /** Returns whether logging is paused because the runtime is reading or restoring state on this thread. */
     public static boolean isPaused() {
         return LOGS.get().busy;
     }
@@ -641,24 +665,26 @@ public final class UndoLog extends EntryStack {
     }
 
     /**
-     * Copies what an object holds, and all that is reachable from it and cannot be tracked, if the
-     * innermost scope has not done so yet.
+     * Copies the contents of an object and all untracked objects that are reachable from it, unless the innermost scope
+     * has already copied them.
      *
-     * @throws dev.reknit.StateCaptureException if there is something that cannot be copied, and the outermost scope
-     *     is being opened
+     * @throws dev.reknit.StateCaptureException if an object cannot be copied while the outermost scope is being opened
      */
     public void copy(Object object) {
         scopes.innermost().copy(object);
     }
 
-    /** What woven code takes out of an array; arrays themselves are logged element by element. */
+    /**
+     * Like {@link #reach(Object, UndoLog)}, for a value that woven code reads from an array. A nested array is not
+     * copied, because its elements are logged one by one.
+     */
     public static void reachElement(@Nullable Object element, UndoLog log) {
         if (element != null && !element.getClass().isArray()) {
             reach(element, log);
         }
     }
 
-    /** The same for what woven code or a collection is about to hand out, if it is of a kind that is copied. */
+    /** Copies an object that woven code reads or a collection is about to return, if its type cannot be tracked. */
     public static void reach(@Nullable Object object, UndoLog log) {
         if (object != null && object.getClass() != log.notCopied) {
             log.look(object);
@@ -666,8 +692,8 @@ public final class UndoLog extends EntryStack {
     }
 
     /**
-     * What woven code gets as a parameter, and may change without coming upon it in any other way. It is copied if it is known to be
-     * state: because a call around has copied it, or a durable object knows it as its part.
+     * Copies a parameter of a woven method if it is known to be state: an enclosing call has copied it, or a durable
+     * object has it as a part. The method may change the parameter without ever reading it from a field.
      */
     public static void meet(@Nullable Object parameter, UndoLog log) {
         if (parameter != null) {
@@ -700,7 +726,7 @@ public final class UndoLog extends EntryStack {
         return false;
     }
 
-    /** The same where the log is not at hand, as in constructors. */
+    /** Like {@link #reach(Object, UndoLog)}, for callers that do not have the log, such as constructors. */
     public static void reach(@Nullable Object object) {
         UndoLog log = current();
         if (log != null) {
@@ -708,7 +734,7 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** What a constructor takes out of an array. */
+    /** Like {@link #reachElement(Object, UndoLog)}, for constructors. */
     public static void reachElement(@Nullable Object element) {
         UndoLog log = current();
         if (log != null) {

@@ -5,10 +5,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * For objects whose contents are a value, or an own copy of one: counters, dates, bits, text,
- * primitive arrays.
- */
+/** Saves objects whose contents can be copied as one value: counters, dates, bit sets, text, primitive arrays. */
 final class ValueCodec<T, S> extends Codec<T, S> {
     private final Function<T, S> get;
     private final BiPredicate<T, S> holds;
@@ -20,7 +17,7 @@ final class ValueCodec<T, S> extends Codec<T, S> {
         this.set = set;
     }
 
-    /** For a value with {@code equals}; of a {@link Slot} the reference is looked into. */
+    /** Creates a codec for a value that defines {@code equals}. The reference in a {@link Slot} is followed. */
     ValueCodec(Function<T, S> get, BiConsumer<T, S> set) {
         this(get, (object, saved) -> get.apply(object).equals(saved), set);
     }

@@ -11,15 +11,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An edge of the wait-for graph: this thread waits for another one, in a way that the JVM does not know of. It is in the graph until it is closed.
+ * An edge of the wait-for graph: this thread waits for another one in a way that the JVM cannot see. The edge exists
+ * until it is closed.
  *
- * <p>For monitors and other locks the JVM is asked. It is asked for one thread after the other, and they may have gone on meanwhile. But who waits
- * for a thread that waits for ever does so, too. So a circle that is found again and again, as often as it is long, is there to stay.
+ * <p>Edges for monitors and other locks come from the JVM. It is queried one thread at a time, so a cycle may be an
+ * artifact of threads that moved on meanwhile. But a thread that waits for a deadlocked thread is deadlocked too. So a
+ * cycle counts as a deadlock once it has been found as many times as it has edges.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Waiter implements AutoCloseable {
-    /** By the numbers of threads. */
+    /** The current waiters, by thread id. */
     private static final Map<Long, Waiter> ALL = new ConcurrentHashMap<>();
 
     private final Thread thread = Thread.currentThread();
@@ -32,10 +34,10 @@ public final class Waiter implements AutoCloseable {
     }
 
     /**
-     * This thread begins to wait. Any thread may ask the two suppliers.
+     * Registers the calling thread as waiting. Any thread may call the two suppliers.
      *
-     * @param awaited the thread that has to go on first; null if there is none
-     * @param doing what follows the name of this thread in a message, such as "waits for a checkpoint"
+     * @param awaited supplies the thread that must proceed first, or null
+     * @param doing supplies the text that follows this thread's name in a message, such as "waits for a checkpoint"
      */
     public static Waiter begin(Supplier<@Nullable Thread> awaited, Supplier<String> doing) {
         Waiter waiter = new Waiter(awaited, doing);
@@ -44,10 +46,10 @@ public final class Waiter implements AutoCloseable {
     }
 
     /**
-     * Makes sure that this thread does not wait for ever.
+     * Checks whether this thread is deadlocked.
      *
-     * @param cure ends the message
-     * @throws CheckpointDeadlockException if it does
+     * @param cure the remedy, which ends the message
+     * @throws CheckpointDeadlockException if it is
      */
     public void check(String cure) {
         List<String> circle = lastingCircle();
@@ -57,7 +59,7 @@ public final class Waiter implements AutoCloseable {
         }
     }
 
-    /** Those who wait, from the awaited thread back to this one; empty if they do not lead back for good. */
+    /** Describes the threads on a stable cycle, from the awaited thread back to this one; empty if there is none. */
     List<String> lastingCircle() {
         List<String> found = circle(true);
         for (int i = 0; i < found.size(); i++) {
@@ -68,7 +70,7 @@ public final class Waiter implements AutoCloseable {
         return found;
     }
 
-    /** The same among waiters alone, which takes no question to the JVM. */
+    /** Describes a cycle among registered waiters only, without querying the JVM. */
     List<String> circleOfWaiters() {
         return circle(false);
     }

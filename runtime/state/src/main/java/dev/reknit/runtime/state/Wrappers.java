@@ -18,11 +18,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks through what a call is given for objects that are copied: through records, lambdas, arrays and the platform's containers. No barrier sees what
- * code takes out of these. Of other classes only the argument itself is looked into, since a service may lead to the whole program. For one call.
+ * Searches the arguments of one call for untracked objects, through records, lambdas, arrays and JDK containers. No
+ * barrier sees the objects that code takes out of these. The fields of any other class are read only for the argument
+ * itself, since a service may lead to the whole application.
  */
 final class Wrappers {
-    /** So many objects of one argument are looked at, the nearest first. */
+    /** The maximum number of objects examined per argument, nearest first. */
     private static final int MOST = 1 << 12;
 
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
@@ -41,16 +42,16 @@ final class Wrappers {
     private final Deque<Object> ahead = new ArrayDeque<>(4);
     private int left;
 
-    /** Whether an object is copied, or may hold something that is. */
+    /** Returns whether an object is untracked, or may contain an untracked object. */
     static boolean isWorthALook(@Nullable Object object) {
         return object != null
                 && (CopyRules.isCopied(object) || object.getClass().isHidden());
     }
 
     /**
-     * Offers an argument and what it holds, as far as that is copied and was not offered before.
+     * Offers each untracked object in an argument, including the argument itself, at most once.
      *
-     * @param takes whether it has taken one, which is not looked into then
+     * @param takes returns true if it accepts an object, whose contents are then not searched
      */
     void offer(Object argument, Predicate<Object> takes) {
         left = MOST;
@@ -60,7 +61,8 @@ final class Wrappers {
                 try {
                     unwrap(next, next == argument);
                 } catch (IllegalAccessException | RuntimeException | LinkageError unreadable) {
-                    // Another thread changes it, perhaps. If that matters to the call, it finds out by itself.
+                    // Another thread may be changing the object. If that affects the call, the call will fail by
+                    // itself.
                 }
             }
         }

@@ -3,54 +3,55 @@ package dev.reknit.runtime.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is told what a thread puts in the place of the old values that its {@link UndoLog} has. Collections tell while they are changed, once the log
- * {@linkplain UndoLog#beginRepeatable was asked}; fields and arrays are {@linkplain UndoLog#digestSince(int, int, Digests, WrittenValues) looked at afterwards}.
+ * Receives the new values that replace the old ones in a thread's {@link UndoLog}. Collections report values as they
+ * are changed, during a {@linkplain UndoLog#beginRepeatable replayable call}; fields and arrays are
+ * {@linkplain UndoLog#digestSince(int, int, Digests, WrittenValues) examined afterwards}.
  *
  * @hidden Internal; not part of the API.
  */
 public interface WrittenValues {
-    /** A collection gets an element, a key or a value; one that was copied has got it. */
+    /** Reports an element, key or value that is added to a tracked collection, or was added to a copied one. */
     void given(@Nullable Object value);
 
-    /** A map gets a value for a key, which it may have already. */
+    /** Reports that a map gets a value for a new or existing key. */
     void mapped(@Nullable Object key, @Nullable Object value);
 
     /**
-     * Fields of a woven object were written.
+     * Reports that fields of a woven object were written.
      *
-     * @param before has what they referred to, from one index up to another
+     * @param before contains their old references, in the range from {@code from} to {@code to}
      */
     void fields(Object holder, @Nullable Object[] before, int from, int to);
 
-    /** Whether it is to be told of the elements of an array. */
+    /** Returns whether changes to the elements of an array should be reported. */
     boolean follows(Object array);
 
-    /** Whether it wants to know if it has all that was written, and has so far. */
+    /** Returns whether the receiver needs a complete record of the writes, and has one so far. */
     boolean isWhole();
 
-    /** Something was changed that is neither told nor in a digest. */
+    /** Reports a change that is covered by neither a report nor a hash. */
     void passedOver();
 
-    /** The call goes through a hash table that may have another order when it is run again. */
+    /** Reports that the call iterates over a hash table whose order may differ on replay. */
     void metUnsteadyOrder();
 
-    /** Whether it is to be told when an object that was copied has been changed. */
+    /** Returns whether a change to a copied object should be reported. */
     boolean followsCopied(Object object);
 
-    /** Such an object holds something else than its copy. */
+    /** Reports that such an object differs from its copy. */
     void changed(Object copied);
 
-    /** Whether it is to be told of the fields of an object that was copied. */
+    /** Returns whether changes to the fields of a copied object should be reported. */
     boolean followsFields(Object holder);
 
-    /** A field of such an object holds something else than its copy; primitives are boxed. */
+    /** Reports that a field of such an object differs from its copy. Primitives are boxed. */
     void replaced(Object holder, @Nullable Object old, @Nullable Object now);
 
     /**
-     * An array has another element.
+     * Reports the new value of an array element.
      *
-     * @param reference null in an array of primitives
-     * @param bits of the primitive; 0 in an array of references
+     * @param reference the value; null in an array of primitives
+     * @param bits the bits of the primitive; 0 in an array of references
      */
     void element(int index, @Nullable Object reference, long bits);
 }

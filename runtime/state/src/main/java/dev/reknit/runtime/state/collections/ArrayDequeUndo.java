@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Objects;
 
-/** How the changes of a {@link TrackedArrayDeque} are taken back. */
+/** The undo entries of a {@link TrackedArrayDeque}. */
 final class ArrayDequeUndo {
     static final Undo ADDED = new AddedUndo();
     static final Undo REMOVED = new RemovedUndo();

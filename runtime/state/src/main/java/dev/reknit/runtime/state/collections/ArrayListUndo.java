@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** How the changes of a {@link TrackedArrayList} are taken back. */
+/** The undo entries of a {@link TrackedArrayList}. */
 final class ArrayListUndo {
     static final Undo SET = new SetUndo();
     static final Undo REMOVED = new RemovedUndo();
@@ -48,7 +48,7 @@ final class ArrayListUndo {
         }
     }
 
-    /** A range had other elements, perhaps fewer or more. */
+    /** Restores the former elements of a range, whose length may have changed. */
     private static final class SplicedUndo extends IndexedUndo {
         @Override
         @SuppressWarnings("unchecked")

@@ -1,20 +1,21 @@
 package dev.reknit.runtime.state.collections;
 
 /**
- * The order of the keys within a bin of a {@link java.util.HashMap} depends on how they came there: {@code put} adds behind the others, {@code merge} and its like
- * before them. The changed keys alone do not tell that, so a small table that has got a key is saved whole.
+ * Preserves the order of keys within the bins of a small {@link java.util.HashMap}. That order depends on how a key was
+ * added: {@code put} appends to a bin, while {@code merge} and similar methods prepend. The changed keys alone do not
+ * reveal it, so a small table is saved whole after an insertion.
  *
  * @hidden Internal; not part of the API.
  */
 public final class BinOrder {
-    /** A larger one is not worth that. */
+    /** The largest table for which that is worth the cost. */
     static final int LONGEST_TABLE = 128;
 
     static final int MOST_ENTRIES = (int) (LONGEST_TABLE * TableLength.LOAD);
 
     private BinOrder() {}
 
-    /** Whether a collection is such a table, and has got a key since this was last asked. */
+    /** Returns whether a collection is such a table, and has had an insertion since the last call of this method. */
     public static boolean takeChanged(Object collection) {
         if (collection instanceof TrackedHashMap<?, ?> map) {
             return map.size() <= MOST_ENTRIES && map.table().takeAdded();

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link LinkedHashTable} logs, and how it is taken back. */
+/** The undo entries of a {@link LinkedHashTable}. */
 @SuppressWarnings("NullAway") // null may be a key and a value
 abstract class ChainUndo extends CollectionUndo {
     private static final Undo ABSENT = new Absent();
@@ -14,7 +14,7 @@ abstract class ChainUndo extends CollectionUndo {
     private static final Undo ORPHAN = new Orphan();
     private static final Undo CLEARED = new Cleared();
 
-    /** Logs that there is nothing for a key. */
+    /** Logs that a key is absent. */
     static <K> void absent(LinkedHashTable<K, ?> chain, K key, UndoLog log) {
         log.begin(2, 0);
         log.put(chain);
@@ -22,7 +22,7 @@ abstract class ChainUndo extends CollectionUndo {
         log.end(ABSENT);
     }
 
-    /** Logs an entry, its value and its place. */
+    /** Logs an entry, its value and its position. */
     static <K, V> void present(LinkedHashTable<K, V> chain, Link<K, V> link, UndoLog log) {
         log.begin(4, 0);
         log.put(chain);
@@ -40,7 +40,7 @@ abstract class ChainUndo extends CollectionUndo {
         log.end(ORPHAN);
     }
 
-    /** Logs all there is. */
+    /** Logs the whole table, before it is cleared. */
     static <K, V> void cleared(
             LinkedHashTable<K, V> chain,
             HashMap<K, Link<K, V>> table,

@@ -7,16 +7,16 @@ import dev.reknit.runtime.state.UndoLog;
 import java.util.Objects;
 
 /**
- * A change of a collection that other threads may change meanwhile. Who makes it does not know before
- * what it will meet: so this is logged before the change, and learns of it while it is made.
+ * An undo entry for a concurrent collection. The old value is not known before the change, because other threads may
+ * intervene. So the entry is logged first, and is filled in while the change is made.
  */
 abstract class Change {
     private static final Undo UNDO = new ChangeUndo();
 
-    /** Set directly after the change was made; nothing can fail between. */
+    /** Set immediately after the change, with nothing between the two that can fail. */
     boolean done;
 
-    /** Takes back what was done, as far as others have not changed it since. */
+    /** Undoes the change, except where another thread has overwritten it since. */
     abstract void takeBack();
 
     /** Logs a change that is about to be made to a collection. */

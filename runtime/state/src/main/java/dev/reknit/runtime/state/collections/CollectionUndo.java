@@ -3,7 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Digested;
 import dev.reknit.runtime.state.Undo;
 
-/** How the change of a collection that logs its changes is taken back. */
+/** The base class for the undo entries of tracked collections. */
 abstract class CollectionUndo extends Undo {
     @Override
     protected final boolean isIn(Digested which) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The contents of a concurrent map: never copied as a whole, but each key and value alone. */
+/** The contents of a concurrent map. The map is never copied as a whole; keys and values are copied individually. */
 final class ConcurrentContents<K, V> extends MapContents<K, V> {
     private final ConcurrentReads<K, V> map;
 
@@ -37,7 +37,7 @@ final class ConcurrentContents<K, V> extends MapContents<K, V> {
         return map.size() <= 1;
     }
 
-    /** The views call the map's methods, and so does setting an entry. */
+    /** Logs nothing: the views and their entries call the map's own methods, which log. */
     @Override
     void removing(@Nullable Object key, UndoLog log) {}
 
@@ -53,7 +53,7 @@ final class ConcurrentContents<K, V> extends MapContents<K, V> {
         }
     }
 
-    /** For a map that is never copied as a whole, all are as good as stable. */
+    /** Treats every key as stable, since the map is never copied as a whole. */
     @Override
     boolean hasStableHash(Object key) {
         return true;

@@ -23,9 +23,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reading half of a tracked {@link ConcurrentHashMap}. Its bulk operations call functions on
- * other threads, which are in no scope, so all that those may be given is shown to the caller's log
- * before.
+ * The read operations of a tracked {@link ConcurrentHashMap}. Bulk operations call functions on other threads, which
+ * have no scope, so they first pass all affected keys or values to the caller's log.
  */
 abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements Marked {
     private static final long serialVersionUID = 1L;
@@ -91,7 +90,7 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
         return super.values().toArray();
     }
 
-    // ---- all at once
+    // ---- bulk operations
 
     @Override
     public final void forEach(long threshold, BiConsumer<? super K, ? super V> action) {

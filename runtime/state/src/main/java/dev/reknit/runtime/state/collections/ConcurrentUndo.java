@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The change of the value of one key of a concurrent map. Taken back only where it is still what
- * the map has: what other threads have written since then stays.
+ * Undoes a change to one key of a concurrent map, but only if the map still holds the value that the call wrote. Later
+ * writes of other threads are kept.
  */
 final class ConcurrentUndo extends Undo {
     private static final ConcurrentUndo INSTANCE = new ConcurrentUndo();
@@ -18,8 +18,8 @@ final class ConcurrentUndo extends Undo {
     /**
      * Logs a change that is about to be made.
      *
-     * @param before what there was for the key; null is nothing
-     * @param after what there will be
+     * @param before the old value; null if the key is absent
+     * @param after the new value; null for a removal
      */
     static void changing(
             TrackedConcurrentHashMap<?, ?> map,
@@ -45,7 +45,7 @@ final class ConcurrentUndo extends Undo {
         takeBack((TrackedConcurrentHashMap<?, ?>) Objects.requireNonNull(log.takeReference()), log);
     }
 
-    @SuppressWarnings("unchecked") // They are of this map.
+    @SuppressWarnings("unchecked") // The entries came from this map.
     private static <K, V> void takeBack(TrackedConcurrentHashMap<K, V> map, UndoLog log) {
         K key = (K) Objects.requireNonNull(log.takeReference());
         V after = (V) log.takeReference();

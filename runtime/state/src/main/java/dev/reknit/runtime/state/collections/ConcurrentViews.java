@@ -6,11 +6,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** What the views of a concurrent map do otherwise than those of other maps. */
+/** The operations in which the views of a concurrent map differ from those of other maps. */
 final class ConcurrentViews {
     private ConcurrentViews() {}
 
-    /** The entries, which can be added to. */
+    /** The entry set, which supports {@code add}. */
     static final class Entries<K, V> extends MapViews.Entries<K, V> {
         private final TrackedConcurrentHashMap<K, V> map;
 

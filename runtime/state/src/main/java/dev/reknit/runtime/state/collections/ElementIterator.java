@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** An iterator whose elements are shown to the log before they are handed out. */
+/** An iterator that passes each element to the undo log before returning it. */
 record ElementIterator<E extends @Nullable Object>(ListIterator<E> under, Elements elements)
         implements ListIterator<E> {
     @Override

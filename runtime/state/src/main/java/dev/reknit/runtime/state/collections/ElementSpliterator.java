@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A spliterator whose elements are shown to the log before they are handed out. What is split off may
- * be for another thread, whose log does not know the scope: all elements are shown before that.
+ * A spliterator that passes each element to the undo log before the action gets it. A split may run on another thread,
+ * outside the scope, so splitting first passes all elements to the log.
  */
 record ElementSpliterator<E extends @Nullable Object>(Spliterator<E> under, Elements elements, Collection<E> source)
         implements Spliterator<E> {

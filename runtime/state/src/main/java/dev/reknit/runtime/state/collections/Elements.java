@@ -7,9 +7,8 @@ import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a collection knows about its elements: whether one of them ever was of a kind that is copied.
- * Only then has anything to be done before elements are handed out: in a scope they are copied, else the
- * collection's keeper is told.
+ * Tracks whether a collection has ever held an untracked element. Only then does returning an element need work: within
+ * a scope the element is copied, and outside one the collection's keeper is notified.
  */
 final class Elements extends SpliceSource {
     static final @Nullable Object[] NONE = {};
@@ -21,13 +20,13 @@ final class Elements extends SpliceSource {
         this.owner = owner;
     }
 
-    /** Of a copy of a collection. */
+    /** Creates the instance for a copy of a collection. */
     Elements(Marked owner, Elements from) {
         this.owner = owner;
         this.copied = from.copied;
     }
 
-    /** Takes note of an element that the collection is about to get. */
+    /** Notes an element that is about to be added. */
     void given(@Nullable Object element) {
         UndoLog.given(element);
         if (!copied && CopyRules.isCopied(element)) {
@@ -35,7 +34,7 @@ final class Elements extends SpliceSource {
         }
     }
 
-    /** Takes note of several. */
+    /** Notes elements that are about to be added. */
     void given(@Nullable Object[] all) {
         for (Object each : all) {
             given(each);
@@ -47,7 +46,7 @@ final class Elements extends SpliceSource {
         return copied;
     }
 
-    /** Called with what the collection is about to hand out. */
+    /** Copies or reports an element that the collection is about to return, and returns it. */
     <T extends @Nullable Object> T out(T element) {
         if (copied) {
             UndoLog log = UndoLog.current();
@@ -61,7 +60,7 @@ final class Elements extends SpliceSource {
         return element;
     }
 
-    /** The same for several elements, of which only the array itself is new. */
+    /** Like {@link #out}, for all elements of a new array. */
     @Nullable
     Object[] allOut(@Nullable Object[] all) {
         if (copied) {

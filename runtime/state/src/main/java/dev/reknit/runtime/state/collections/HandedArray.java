@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/** An array in the form in which {@code addAll} takes elements; it is not copied for that. */
+/** Wraps an array as the argument of {@code addAll}, whose call of {@code toArray} then needs no copy. */
 final class HandedArray<E extends @Nullable Object> extends AbstractCollection<E> {
     private final @Nullable Object[] elements;
 

@@ -5,30 +5,30 @@ import dev.reknit.runtime.state.UndoLog;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The log of a hash table. Follows its length, and tells of what changes its iteration order. */
+/** The log of a hash table. It tracks the table's length, and reports events that change the iteration order. */
 abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Object> extends MapLog<K, V> {
-    /** Whether it is known when the table grows. */
+    /** Whether the table has the default load factor, so that its growth can be predicted. */
     private final boolean growsAsUsual;
 
-    /** As {@link TableLength} has it. */
+    /** The length of the table, in the encoding of {@link TableLength}. */
     private int table;
 
-    /** Whether the table has grown, and no rollback has left it too long since. */
+    /** Whether the table has grown since a rollback last reported it as oversized. */
     private boolean grown;
 
     private boolean anyAdded;
 
-    /** Whether another version of Java would have made a table of another length. */
+    /** Whether another version of Java would have chosen a different length. */
     private boolean sizedByVersion;
 
-    /** Whether its order was found to be steady, and no key has come since. */
+    /** Whether the order was found to be reproducible, and no key has been added since. */
     private boolean steady;
 
     HashTableLog() {
         growsAsUsual = true;
     }
 
-    /** Of one with an initial capacity. */
+    /** Creates the log of a table with an initial capacity. */
     HashTableLog(int capacity, float load) {
         growsAsUsual = load == TableLength.LOAD;
         table = TableLength.asked(capacity);
@@ -41,24 +41,24 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
         sizedByVersion = TableLength.dependsOnVersion(0, size);
     }
 
-    /** How long the hash table is. */
+    /** Returns the length of the hash table, or {@link TableLength#UNKNOWN}. */
     final int tableLength() {
         return growsAsUsual ? table : TableLength.UNKNOWN;
     }
 
-    /** So many are about to be put in at once. */
+    /** Notes that this many entries are about to be added at once. */
     final void expect(int others) {
         sizedByVersion |= TableLength.dependsOnVersion(table, others);
         tableIs(TableLength.putAll(table, others));
     }
 
-    /** There are so many now. */
+    /** Notes the size after an insertion. */
     final void added(int now) {
         anyAdded = true;
         tableIs(TableLength.put(table, now));
     }
 
-    /** Whether a key was added since this was last asked. */
+    /** Returns, and resets, whether a key was added. */
     final boolean takeAdded() {
         boolean any = anyAdded;
         if (any) {
@@ -84,7 +84,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
         return true;
     }
 
-    /** The table stays as long as it has become. */
+    /** Removes an entry in a rollback. The table does not shrink, so its order may differ from before the call. */
     @Override
     final void takeOut(@Nullable Object key) {
         remove(key);
@@ -94,7 +94,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
         }
     }
 
-    /** An entry that was removed comes behind the others of its bin. */
+    /** Restores an entry in a rollback. A removed entry returns at the end of its bin, which may change the order. */
     @Override
     final void putBack(@Nullable K key, @Nullable V value) {
         int before = count();
@@ -106,16 +106,19 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
         }
     }
 
-    /** Whether the table has become more than full, but has not grown: {@code computeIfAbsent} and its like leave that to the next one. */
+    /**
+     * Returns whether the table has exceeded its threshold without growing: {@code computeIfAbsent} and similar methods
+     * leave the resize to the next insertion.
+     */
     final boolean isToGrow(int before, int now) {
         return now > before && !TableLength.hasRoom(table, now);
     }
 
     /**
-     * The same as {@link #told} where an entry may have been added. While a hash table grows, all its entries are moved, and a checkpoint that another thread
-     * takes may miss any of them; so all are told then.
+     * Like {@link #told}, after an operation that may have added an entry. A resize moves all entries, and a concurrent
+     * checkpoint may miss any of them, so the whole table is reported then.
      *
-     * @param before how many entries there were
+     * @param before the size before the operation
      */
     final void toldAdded(@Nullable Object key, int before, int now, @Nullable UndoLog log) {
         if (now > before) {
@@ -128,11 +131,11 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
         }
     }
 
-    /** Whether a table of some power of two has become more than full. */
+    /** Returns whether the size has crossed the threshold of any power-of-two table length. */
     final boolean mayHaveGrown(int before, int now) {
         return now > before && (!growsAsUsual || before <= 1 || 3 * Integer.highestOneBit((now - 1) / 3) >= before);
     }
 
-    /** How many entries there are. */
+    /** Returns the number of entries. */
     abstract int count();
 }

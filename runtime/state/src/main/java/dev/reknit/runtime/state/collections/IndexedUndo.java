@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
-/** How a change is taken back whose entry has its index. */
+/** The base class for undo entries that contain the index of their change. */
 abstract class IndexedUndo extends CollectionUndo {
     @Override
     protected final boolean hasIndex() {

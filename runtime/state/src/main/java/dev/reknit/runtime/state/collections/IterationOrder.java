@@ -22,13 +22,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says whether a hash table has a <i>steady</i> iteration order: one that it has again in another process, which has read it from a store and made the same
- * changes. A call that goes through another one may do something else when it is run again, so its {@link WrittenValues} are told.
+ * Decides whether a hash table has a <i>steady</i> iteration order: one that is reproduced in another process that
+ * loads the table from a store and makes the same changes. A call that iterates over any other table may behave
+ * differently on replay, which is reported to its {@link WrittenValues}.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class IterationOrder {
-    /** A bin that is to get more keys becomes a tree, or has the table grow. */
+    /** A bin with more keys may become a tree, or make the table grow. */
     private static final int LONGEST_BIN = 7;
 
     private static final int DEEPEST_RECORD = 4;
@@ -55,7 +56,7 @@ public final class IterationOrder {
         }
     };
 
-    /** Those that do not log their changes, and of which nothing tells the order. A wrapper may hide any of them. */
+    /** Untracked collections whose order cannot be predicted, and wrappers that may hide one. */
     private static final Set<Class<?>> NEVER_STEADY = Set.of(
             ConcurrentHashMap.class,
             ConcurrentHashMap.KeySetView.class,
@@ -73,7 +74,7 @@ public final class IterationOrder {
 
     private IterationOrder() {}
 
-    /** Woven code is about to go through something. Tracked collections tell by themselves. */
+    /** Called by woven code before it iterates over an object. Tracked collections report their order themselves. */
     public static void meet(@Nullable Object any) {
         WrittenValues call = UndoLog.repeatable();
         if (call != null && any != null && isUnsteady(any)) {
@@ -81,32 +82,32 @@ public final class IterationOrder {
         }
     }
 
-    /** In place of a reference to {@link Collection#stream}. */
+    /** Replaces a method reference to {@link Collection#stream}. */
     public static <E extends @Nullable Object> Stream<E> stream(Collection<E> all) {
         meet(all);
         return all.stream();
     }
 
-    /** In place of one to {@link Map#keySet}. */
+    /** Replaces a method reference to {@link Map#keySet}. */
     public static <K extends @Nullable Object> Set<K> keySet(Map<K, ?> map) {
         meet(map);
         return map.keySet();
     }
 
-    /** In place of one to {@link Map#values}. */
+    /** Replaces a method reference to {@link Map#values}. */
     public static <V extends @Nullable Object> Collection<V> values(Map<?, V> map) {
         meet(map);
         return map.values();
     }
 
-    /** In place of one to {@link Map#entrySet}. */
+    /** Replaces a method reference to {@link Map#entrySet}. */
     public static <K extends @Nullable Object, V extends @Nullable Object> Set<Map.Entry<K, V>> entrySet(
             Map<K, V> map) {
         meet(map);
         return map.entrySet();
     }
 
-    /** Asks a wrapper only for its size: what it hides may log that it was asked for its keys. */
+    /** Reads only the size of a wrapper: requesting the keys could add a log entry for the wrapped collection. */
     private static boolean isUnsteady(Object any) {
         Class<?> type = any.getClass();
         if (type == HashMap.class) {
@@ -126,8 +127,8 @@ public final class IterationOrder {
     }
 
     /**
-     * Whether keys come in the order in which a small table has them that gets them in this order, in any process. The length is only believed: keys that
-     * collide may have had the table grow.
+     * Returns whether inserting the keys, in this order, into a small table of this length reproduces the same order in
+     * any process. The length is an assumption that is checked here: collisions may have made the table grow.
      */
     static boolean isSteady(Iterable<?> keys, int length) {
         if (length <= 0 || length > BinOrder.LONGEST_TABLE) {
@@ -150,7 +151,10 @@ public final class IterationOrder {
         return true;
     }
 
-    /** Not the classes of the program: their hash may be made of that of an enum constant, which is another in each process. */
+    /**
+     * Application classes do not qualify: their hash code may include that of an enum constant, which differs between
+     * processes.
+     */
     private static boolean isHashedByValue(Class<?> type, int depth) {
         if (!type.isRecord()) {
             return type.isPrimitive()

@@ -8,10 +8,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a concurrent map when a scope asked for its set of keys. That set removes, and may
- * add, without calling the map, and can be neither replaced nor watched: its class is final. So what
- * is missing on rollback is put back, and what such a set has added is removed. Costs what one
- * iteration does. Sets that were asked for outside of scopes are not covered.
+ * Saves the entries of a concurrent map when a scope requests its key set. That set removes keys, and may add them,
+ * without calling the map, and its class is final, so it can be neither replaced nor observed. A rollback therefore
+ * restores missing entries, and removes those that such a set has added. Saving costs one iteration. Key sets that were
+ * requested outside a scope are not covered.
  */
 final class KeySetUndo extends CollectionUndo {
     private static final KeySetUndo REMOVING = new KeySetUndo();
@@ -20,10 +20,10 @@ final class KeySetUndo extends CollectionUndo {
     private KeySetUndo() {}
 
     /**
-     * Logs that the set was asked for.
+     * Logs that the key set was requested.
      *
-     * @param added the value with which the set adds keys; null if it adds none
-     * @param entries all that there are
+     * @param added the value with which the set adds keys; null if it cannot add any
+     * @param entries all entries of the map
      */
     static void asked(TrackedConcurrentHashMap<?, ?> map, @Nullable Object added, Object[] entries, UndoLog log) {
         log.begin(3, 0);
@@ -38,7 +38,7 @@ final class KeySetUndo extends CollectionUndo {
         takeBack((TrackedConcurrentHashMap<?, ?>) Objects.requireNonNull(log.takeReference()), log);
     }
 
-    @SuppressWarnings("unchecked") // They are of this map.
+    @SuppressWarnings("unchecked") // The entries came from this map.
     private static <K, V> void takeBack(TrackedConcurrentHashMap<K, V> map, UndoLog log) {
         Object added = log.takeReference();
         Object[] entries = (Object[]) Objects.requireNonNull(log.takeReference());

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** An entry of a {@link LinkedHashTable}. Changed by the chain only, but for {@link #setValue}. */
+/** An entry of a {@link LinkedHashTable}. Only the table changes it, except for {@link #setValue}. */
 final class Link<K, V> implements Map.Entry<K, V>, TrackedCollection {
     final transient LinkedHashTable<K, V> chain;
     final transient K key;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * has room for a number of appends proportional to its size, so rebuilding it takes amortized constant time.
  */
 final class LinkIndex {
-    /** One slot is left free after so many entries, for those that a rollback puts back. */
+    /** One slot in this many is left free, for entries that a rollback restores. */
     private static final int RUN = 8;
 
     private static final int MAX_SHIFTED = 64;

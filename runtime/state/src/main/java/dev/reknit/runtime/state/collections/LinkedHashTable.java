@@ -12,33 +12,31 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash table whose entries are a doubly linked list: what {@link TrackedLinkedHashMap} and {@link
- * TrackedLinkedHashSet} have instead of their superclasses' tables, which have no way to put a removed
- * entry back where it was in the order.
+ * A hash table whose entries form a doubly linked list. {@link TrackedLinkedHashMap} and {@link TrackedLinkedHashSet}
+ * use it instead of their superclasses' tables, which cannot restore a removed entry to its former position.
  *
- * <p>An entry is logged with its value and its successor ("k was v, before s"), whether it is about to get another
- * value, to move or to go. When that is taken back, everything later has been taken back, so the successor is there
- * again. Entries are found again by their keys, since a table that was {@linkplain UndoLog#copy
- * copied} is filled with new ones.
+ * <p>Before an entry is changed, moved or removed, it is logged with its value and its successor ("k was v, before s").
+ * By the time that is undone, all later changes have been undone, so the successor is present again. Entries are looked
+ * up by key, since a table that was {@linkplain UndoLog#copy copied} is refilled with new entry objects.
  *
- * <p>Links are set as the JDK does it, so that {@code forEach} stops or goes on as there if its action changes the map.
+ * <p>Links are updated as in the JDK, so that {@code forEach} behaves the same if its action changes the map.
  */
 final class LinkedHashTable<K, V> extends OrderedContents<K> {
     private HashMap<K, Link<K, V>> table;
     private @Nullable Link<K, V> head;
     private @Nullable Link<K, V> tail;
 
-    /** How often the order or the number of entries was changed. */
+    /** The number of structural modifications. */
     private int changes;
 
     /** Built when the recorder first needs the index of an entry in the middle. */
     private @Nullable LinkIndex index;
 
     /**
-     * Creates an empty chain.
+     * Creates an empty table.
      *
-     * @param owner the collection that it is the contents of
-     * @param table an empty table
+     * @param owner the collection whose contents it holds
+     * @param table an empty map
      */
     LinkedHashTable(Marked owner, HashMap<K, Link<K, V>> table) {
         super(owner);
@@ -61,7 +59,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         return changes;
     }
 
-    /** Throws what the JDK throws if there were changes since. */
+    /** Throws {@link ConcurrentModificationException} if the table was structurally modified since the given count. */
     void unchangedSince(int before) {
         if (changes != before) {
             throw new ConcurrentModificationException();
@@ -101,7 +99,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     // ---- changing
 
-    /** Adds a key that is not there, before an entry, or at the end if that is null. */
+    /** Adds an absent key before the given entry, or at the end if that is null. */
     void insert(K key, V value, @Nullable Link<K, V> successor) {
         UndoLog log = UndoLog.current();
         admit(key, log);
@@ -152,7 +150,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         told(link.key, log);
     }
 
-    /** Removes what there is for a key, and tells whether there was something. */
+    /** Removes the entry for a key, and returns whether there was one. */
     boolean removeKey(@Nullable Object key) {
         Link<K, V> link = find(key);
         if (link != null) {
@@ -177,7 +175,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         allTold(log);
     }
 
-    /** Before an entry is changed. */
+    /** Logs an entry before it is changed. Returns the log, or null outside a scope. */
     private @Nullable UndoLog log(Link<K, V> link) {
         UndoLog log = UndoLog.current();
         if (log != null && logs(log)) {
@@ -186,7 +184,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         return log;
     }
 
-    /** Before the value of an entry is set that may have been removed. */
+    /** Logs an entry before its value is set. The entry may have been removed from the table. */
     void changing(Link<K, V> link, UndoLog log) {
         if (logs(log)) {
             if (find(link.key) == link) {
@@ -212,9 +210,9 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         ChainUndo.absent(this, key, log);
     }
 
-    // ---- taking back
+    // ---- rollback
 
-    /** Puts back an entry as it was. */
+    /** Restores an entry's value and position. */
     void restore(Link<K, V> link, V value, @Nullable Link<K, V> successor) {
         link.value = value;
         Link<K, V> present = table.get(link.key);
@@ -232,7 +230,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         valueChanged(present);
     }
 
-    /** Takes out a key, if it is there. */
+    /** Removes a key if it is present. */
     void drop(K key) {
         Link<K, V> link = table.get(key);
         if (link != null) {
@@ -240,7 +238,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         }
     }
 
-    /** Puts back all entries at once. */
+    /** Restores all entries at once. */
     void restore(HashMap<K, Link<K, V>> table, @Nullable Link<K, V> head, @Nullable Link<K, V> tail) {
         this.table = table;
         this.head = head;
@@ -278,7 +276,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         Link<K, V> before = link.before;
         Link<K, V> after = link.after;
         if (before == null && after == null && head != link) {
-            // There was no stack left to link it.
+            // A stack overflow prevented the entry from being linked.
             return;
         }
         if (before == null) {
@@ -298,7 +296,9 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     // ---- the recorder
 
-    /** Reports the change of an entry, at whose index is {@code there} now; null if that is the end. */
+    /**
+     * Reports a change of an entry to the recorder. {@code there} is the entry now at that index, or null for the end.
+     */
     private void report(Link<K, V> link, @Nullable Link<K, V> there, int removed, int added) {
         SpliceRecorder to = recorder;
         if (to == null) {
@@ -349,7 +349,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         index = null;
     }
 
-    /** Passes on a range of the keys, each followed by its value if asked. For the recorder. */
+    /** Passes a range of the keys to the recorder, each followed by its value if requested. */
     void read(int from, int count, boolean withValues, Consumer<@Nullable Object> to) {
         Link<?, ?> next = from == 0 ? head : from + count == size() ? fromTail(count) : index().get(from);
         for (int i = 0; i < count; i++) {

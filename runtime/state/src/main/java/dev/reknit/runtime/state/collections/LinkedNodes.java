@@ -6,8 +6,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of a list, in a ring closed by one that holds nothing. Whatever changes, it is what there is
- * between two nodes: so that is what is logged, and taking it back is four references.
+ * The nodes of a linked list, in a ring with one sentinel. Every structural change replaces the run of nodes between
+ * two neighbours. So the old run is logged, and undoing the change sets four references.
  */
 final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     private static final Undo LINKS = new LinksUndo();
@@ -54,12 +54,12 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
         return end.previous();
     }
 
-    /** What is before the first and behind the last. */
+    /** Returns the sentinel, which precedes the first node and follows the last. */
     Node<E> end() {
         return end;
     }
 
-    /** The node at an index; at the size, the end. Walks from where it is nearer. */
+    /** Returns the node at an index, or the sentinel at the size. Starts from the nearer end. */
     Node<E> at(int index) {
         Node<E> node = end;
         if (index < size >> 1) {
@@ -100,7 +100,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
         list.told(log);
     }
 
-    /** Puts elements before a node; whether there were any. */
+    /** Inserts elements before a node, and returns whether there were any. */
     boolean insert(Node<E> before, @Nullable Object[] items) {
         if (items.length == 0) {
             return false;
@@ -171,7 +171,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
 
     private static final class ItemUndo extends CollectionUndo {
         @Override
-        @SuppressWarnings({"unchecked", "NullAway"}) // What was there may be put there.
+        @SuppressWarnings({"unchecked", "NullAway"}) // The item came from this node.
         protected void undo(UndoLog log) {
             Object item = log.takeReference();
             Node<@Nullable Object> node = (Node<@Nullable Object>) Objects.requireNonNull(log.takeReference());

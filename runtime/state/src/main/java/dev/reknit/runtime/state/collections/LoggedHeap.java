@@ -13,9 +13,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A binary heap in an array, element {@code i} not behind {@code 2i + 1} and {@code 2i + 2}. The
- * steps are those of {@code java.util.PriorityQueue}, so that the same calls lead to the same array, also where a
- * comparison throws. What a place held, and the size, is logged before it is written.
+ * A binary heap in an array: element {@code i} is not greater than elements {@code 2i + 1} and {@code 2i + 2}. The
+ * steps match those of {@code java.util.PriorityQueue}, so that the same calls produce the same array, even if a
+ * comparison throws. Before a slot is written, its old element and the size are logged.
  */
 final class LoggedHeap<E> extends SpliceSource {
     private static final Undo PLACE = new PlaceUndo();
@@ -28,9 +28,9 @@ final class LoggedHeap<E> extends SpliceSource {
     private int changes;
 
     /**
-     * Creates a heap of what is one already.
+     * Wraps an array that is already in heap order.
      *
-     * @param owner the queue that it is the contents of
+     * @param owner the queue whose contents it holds
      */
     LoggedHeap(Marked owner, @Nullable Comparator<? super E> comparator, @Nullable Object[] array, int size) {
         this.owner = owner;
@@ -104,7 +104,7 @@ final class LoggedHeap<E> extends SpliceSource {
         }
     }
 
-    /** Removes an element; gives the one that came from behind to a place before it, if one did. */
+    /** Removes an element. Returns the last element if it has moved to a position before the index; otherwise null. */
     @Nullable
     E removeAt(int index) {
         try {
@@ -186,7 +186,7 @@ final class LoggedHeap<E> extends SpliceSource {
 
     private void up(int from, E element) {
         if (comparator == null && !(element instanceof Comparable)) {
-            // For the first element as well, with which nothing is compared.
+            // Checked for the first element too, although it is not compared with anything.
             throw new ClassCastException(element.getClass().getName() + " is not Comparable");
         }
         int index = from;
@@ -249,7 +249,7 @@ final class LoggedHeap<E> extends SpliceSource {
         }
     }
 
-    /** Tells the keeper of a change that was made, unless a log has it. */
+    /** Notifies the keeper of a completed change outside a scope. */
     private void told() {
         if (owner.reknit$mark() < 0 && UndoLog.current() == null) {
             Keeper.written(owner);

@@ -11,40 +11,40 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a tracked map knows of its keys and values, or a set of its elements, which are keys without
- * values, and what it does about them before it hands them out.
+ * Tracks the kinds of keys and values in a tracked map or set, and copies them as needed before they are returned. A
+ * set counts as a map without values.
  *
- * <p><b>Hashes.</b> One change after the other can be taken back only while keys have the hash that
- * they were put in with. Once a key was put in whose hash may change, the whole map is copied into
- * the log when a scope comes upon it, and nothing else is logged.
+ * <p><b>Hashes.</b> Changes can be undone one by one only while each key keeps the hash code that it was inserted with.
+ * Once a key with a mutable hash code has been inserted, a scope copies the whole map on first access, and logs nothing
+ * else.
  *
- * <p><b>Contents.</b> Once a key or value was put in that cannot log its own changes ({@link
- * Kinds#isCopied}), each is shown to the log before it is handed out, which copies it if it must be.
- * Until then, reading costs nothing more than in the JDK class.
+ * <p><b>Contents.</b> Once a key or value that cannot log its own changes has been inserted
+ * ({@link CopyRules#isCopied}), each one is passed to the log before it is returned, and copied if necessary. Until
+ * then, reading costs no more than in the JDK class.
  *
- * <p>Both are remembered for good. Used by the threads that the map may be used by.
+ * <p>Neither condition is ever reset. Any thread that may use the map may use this object.
  */
 abstract class MapContents<K extends @Nullable Object, V extends @Nullable Object> {
 
-    /** The class of the key, or value, that was looked at last and needs no care. */
+    /** One-entry caches: the last classes of a key and of a value that needed no special handling. */
     private @Nullable Class<?> ownKeys;
 
     private @Nullable Class<?> ownValues;
 
     private boolean unstable;
 
-    /** As {@link KeyTypes} explains. */
+    /** Whether the keys count as unstable in command-logged calls only; see {@link KeyTypes}. */
     private boolean unstableInCommands;
 
     private boolean foreignKeys;
     private boolean foreignValues;
 
-    /** Whether something must be done before anything is handed out. */
+    /** Whether returning a key or value needs any work. */
     private boolean guarded;
 
     MapContents() {}
 
-    /** Of a copy of the map. */
+    /** Creates the instance for a copy of the map. */
     MapContents(MapContents<K, V> from) {
         ownKeys = from.ownKeys;
         ownValues = from.ownValues;
@@ -61,19 +61,19 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     /** All keys. */
     abstract @Nullable Object[] keys();
 
-    /** As many values, in the same order. */
+    /** Returns all values, in the order of {@link #keys}. */
     abstract @Nullable Object[] values();
 
-    // ---- what is told outside of scopes
+    // ---- notifications outside scopes
 
-    /** Whether somebody wants to know of a change: the log of a scope, or else the keeper of the map. */
+    /** Returns whether a change must be logged or reported: a scope is open, or a keeper watches the map. */
     final boolean isHeard(@Nullable UndoLog log) {
         return log != null || owner().reknit$mark() < 0;
     }
 
     /**
-     * Tells the map's keeper that what there is for a key was changed, unless the log of a scope has it. Only after the change: a checkpoint may be taken
-     * in the moment when it is told.
+     * Notifies the map's keeper that a key's mapping has changed outside a scope. Must be called after the change,
+     * since the notification may trigger a checkpoint.
      */
     final void told(@Nullable Object key, @Nullable UndoLog log) {
         if (log == null && owner().reknit$mark() < 0) {
@@ -81,16 +81,16 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         }
     }
 
-    /** The same for all keys. */
+    /** Like {@link #told}, for all keys. */
     final void allTold(@Nullable UndoLog log) {
         if (log == null && owner().reknit$mark() < 0) {
             Keeper.written(owner());
         }
     }
 
-    // ---- what is put in
+    // ---- insertions
 
-    /** Before something is put in. */
+    /** Notes a key and a value before they are inserted. */
     final void note(@Nullable Object key, @Nullable Object value) {
         UndoLog.given(key, value);
         lookAtKey(key);
@@ -118,7 +118,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         }
     }
 
-    /** Whether a key has the same hash for ever. */
+    /** Returns whether a key's hash code never changes. */
     boolean hasStableHash(Object key) {
         return CopyRules.isStable(key) || KeyTypes.hasIdentityHash(key);
     }
@@ -139,22 +139,22 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         }
     }
 
-    /** Whether a key was put in whose hash may change. */
+    /** Returns whether a key with a mutable hash code has been inserted. */
     final boolean isUnstable() {
         return unstable || (unstableInCommands && UndoLog.repeatable() != null);
     }
 
-    /** Whether a value was put in that is copied before it is handed out. */
+    /** Returns whether an untracked value has been inserted. */
     final boolean hasForeignValues() {
         return foreignValues;
     }
 
-    // ---- what views change
+    // ---- changes through views
 
-    /** Before the JDK class removes the entry for a key, in a scope. */
+    /** Logs the entry for a key before the JDK class removes it, within a scope. */
     abstract void removing(@Nullable Object key, UndoLog log);
 
-    /** Removes an element of a view of the JDK's, which is the entry for a key; whether it was there. */
+    /** Removes the element for a key from a JDK view, and returns whether it was present. */
     final boolean remove(@Nullable Object key, Collection<?> view, @Nullable Object element) {
         UndoLog log = UndoLog.current();
         if (log != null) {
@@ -167,7 +167,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         return removed;
     }
 
-    /** Removes what an iterator of the JDK's gave last. */
+    /** Removes the element that a JDK iterator returned last. */
     void remove(@Nullable Object key, Iterator<?> iterator) {
         UndoLog log = UndoLog.current();
         if (log != null) {
@@ -177,7 +177,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         told(key, log);
     }
 
-    /** Sets the value of an entry object of the JDK's. */
+    /** Sets the value of a JDK entry object. */
     final V set(Map.Entry<K, V> entry, V value) {
         noteValue(entry.getKey(), value);
         UndoLog log = UndoLog.current();
@@ -189,12 +189,12 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         return out(old);
     }
 
-    /** Before the value of an entry object is set, which may be in the map no more. */
+    /** Logs an entry object before its value is set. The entry may have been removed from the map. */
     abstract void setting(Map.Entry<K, V> entry, UndoLog log);
 
-    // ---- before something is handed out
+    // ---- reads
 
-    /** Before keys or values are handed out in the order of the map. */
+    /** Reports an unpredictable iteration order to a replayable call. Called before the map is iterated. */
     final void iterating() {
         WrittenValues call = UndoLog.repeatable();
         if (call != null && !hasSteadyOrder()) {
@@ -202,12 +202,12 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         }
     }
 
-    /** As {@link IterationOrder} has it. */
+    /** Returns whether the iteration order is steady, as defined by {@link IterationOrder}. */
     boolean hasSteadyOrder() {
         return true;
     }
 
-    /** What is to be handed out: a key or a value. */
+    /** Copies or reports a key or value that is about to be returned, and returns it. */
     final <T extends @Nullable Object> T out(T object) {
         if (guarded) {
             UndoLog log = UndoLog.current();
@@ -229,7 +229,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         }
     }
 
-    /** Before all keys are handed out. */
+    /** Copies or reports all keys before they are exposed. */
     final void reachKeys() {
         iterating();
         if (guarded) {
@@ -242,7 +242,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         }
     }
 
-    /** Before all values are handed out. */
+    /** Copies or reports all values before they are exposed. */
     final void reachValues() {
         iterating();
         if (guarded) {
@@ -255,7 +255,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         }
     }
 
-    /** Before all keys and values are handed out. */
+    /** Copies or reports all keys and values before they are exposed. */
     final void reachAll() {
         iterating();
         if (guarded) {

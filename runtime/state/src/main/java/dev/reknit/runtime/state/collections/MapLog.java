@@ -5,9 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a map or set logs its changes that belongs to one thread at a time: before a change, it logs
- * what there is for the key. Knows the operations of the JDK class that the tracked one extends,
- * which log nothing.
+ * The logging of a map or set that is not thread-safe: before a change, it logs the key's current mapping. Subclasses
+ * provide the operations of the underlying JDK class, which log nothing.
  */
 abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> extends MapContents<K, V> {
     MapLog() {}
@@ -16,12 +15,12 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         super(from);
     }
 
-    /** A rollback removes an entry. */
+    /** Removes an entry during a rollback. */
     void takeOut(@Nullable Object key) {
         remove(key);
     }
 
-    /** A rollback puts an entry back. */
+    /** Restores an entry during a rollback. */
     void putBack(@Nullable K key, @Nullable V value) {
         put(key, value);
     }
@@ -34,7 +33,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
 
     abstract void remove(@Nullable Object key);
 
-    /** Before an entry is made or given another value. */
+    /** Logs a key's mapping before an entry is created or its value is replaced. */
     final void saveValue(@Nullable Object key, UndoLog log) {
         if (isUnstable()) {
             copy(log);
@@ -43,7 +42,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         }
     }
 
-    /** Before a change after which there may be no entry for the key. */
+    /** Logs a key's mapping, with the stored key object, before a change that may remove it. */
     final void saveEntry(@Nullable Object key, UndoLog log) {
         if (isUnstable()) {
             copy(log);
@@ -52,7 +51,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         }
     }
 
-    /** Before the value for a key is handed out, if there is a scope. */
+    /** Copies a key's value if necessary, before it is returned within a scope. */
     final void reachValue(@Nullable Object key, UndoLog log) {
         if (isUnstable()) {
             copy(log);
@@ -68,13 +67,13 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
             return;
         }
         if (hasForeignValues()) {
-            // Whoever changes an entry is told what it was.
+            // The mutator returns the old value to its caller.
             UndoLog.reach(value, log);
         }
         MapUndo.present(this, stored, value, log);
     }
 
-    /** The key object that the map has for a key; anything if it has none. */
+    /** Returns the stored key object that equals the given key, or the given key if it is absent. */
     @Nullable
     Object stored(@Nullable Object key) {
         if (key == null) {
@@ -84,7 +83,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         return has(probe) ? probe.found() : key;
     }
 
-    /** Before all entries are changed or removed. */
+    /** Logs all entries before they are changed or removed. */
     final void saveAll(UndoLog log) {
         if (isUnstable()) {
             copy(log);
@@ -112,7 +111,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
     /** Whether setting an entry object sets the value that the map has for the key. */
     abstract boolean isAttached(Map.Entry<K, V> entry);
 
-    /** Before the value of an entry object is set that is in the map no more. */
+    /** Logs the value of an entry object that was removed from the map, before that value is set. */
     void saveDetached(Map.Entry<K, V> entry, UndoLog log) {
         MapUndo.detached(entry, entry.getValue(), log);
     }

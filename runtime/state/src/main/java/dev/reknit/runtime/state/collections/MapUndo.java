@@ -6,10 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The kinds of entries that a {@link MapLog} writes. What holds them is taken first, since it was
- * put in last.
- */
+/** The undo entries that a {@link MapLog} writes. The map is written last, and therefore read first. */
 abstract class MapUndo extends CollectionUndo {
     private static final MapUndo ABSENT = new Absent();
     private static final MapUndo PRESENT = new Present();
@@ -18,7 +15,7 @@ abstract class MapUndo extends CollectionUndo {
 
     private MapUndo() {}
 
-    /** The map has no entry for a key. */
+    /** Logs that a key is absent. */
     static void absent(MapLog<?, ?> map, @Nullable Object key, UndoLog log) {
         log.begin(2, 0);
         log.put(key);
@@ -26,7 +23,7 @@ abstract class MapUndo extends CollectionUndo {
         log.end(ABSENT);
     }
 
-    /** The map has an entry. */
+    /** Logs a key's current value. */
     static void present(MapLog<?, ?> map, @Nullable Object key, @Nullable Object value, UndoLog log) {
         log.begin(3, 0);
         log.put(value);
@@ -35,7 +32,7 @@ abstract class MapUndo extends CollectionUndo {
         log.end(PRESENT);
     }
 
-    /** The map has some entries. */
+    /** Logs all entries of a map. */
     static void all(MapLog<?, ?> map, @Nullable Object[] keys, @Nullable Object[] values, UndoLog log) {
         log.begin(3, 0);
         log.put(values);
@@ -44,7 +41,7 @@ abstract class MapUndo extends CollectionUndo {
         log.end(ALL);
     }
 
-    /** An entry that is in no map any more has a value. */
+    /** Logs the value of an entry that was removed from its map. */
     static void detached(Map.Entry<?, ?> entry, @Nullable Object value, UndoLog log) {
         log.begin(2, 0);
         log.put(value);
@@ -86,7 +83,7 @@ abstract class MapUndo extends CollectionUndo {
         }
     }
 
-    @SuppressWarnings("unchecked") // They were in this map.
+    @SuppressWarnings("unchecked") // The key and value came from this map.
     private static final class Present extends MapUndo {
         @Override
         <K, V> void undo(MapLog<K, V> map, UndoLog log) {
@@ -95,7 +92,7 @@ abstract class MapUndo extends CollectionUndo {
         }
     }
 
-    @SuppressWarnings("unchecked") // They were in this map.
+    @SuppressWarnings("unchecked") // The keys and values came from this map.
     private static final class All extends MapUndo {
         @Override
         <K, V> void undo(MapLog<K, V> map, UndoLog log) {
@@ -114,7 +111,7 @@ abstract class MapUndo extends CollectionUndo {
 
     private static final class Detached extends CollectionUndo {
         @Override
-        @SuppressWarnings("unchecked") // It was its value.
+        @SuppressWarnings("unchecked") // The value came from this entry.
         protected void undo(UndoLog log) {
             Map.Entry<?, Object> entry = (Map.Entry<?, Object>) Objects.requireNonNull(log.takeReference());
             entry.setValue(log.takeReference());

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Views of tracked maps, over those of the JDK class: what these change without calling the map is
- * logged here. Their {@code clear} calls the map's.
+ * The views of tracked maps. They wrap the JDK's views, and log the changes that those make without calling the map.
+ * Their {@code clear} calls the map's.
  */
 final class MapViews {
     private MapViews() {}
@@ -135,7 +135,7 @@ final class MapViews {
         }
     }
 
-    /** The entries; arrays of them are made by the iterator. */
+    /** The entry set. Its {@code toArray} uses the iterator. */
     static class Entries<K extends @Nullable Object, V extends @Nullable Object> extends AbstractSet<Map.Entry<K, V>> {
         private final MapContents<K, V> map;
         private final Set<Map.Entry<K, V>> entries;

@@ -10,8 +10,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Creates tracked collections where woven code creates them otherwise than by a constructor, and linked ones that fit the running Java: since Java 21
- * they have methods whose types older versions do not have, so there is another twin for it, which code that was woven for an older version cannot name.
+ * Factories for tracked collections. They replace the JDK's factory methods in woven code, and select the linked
+ * collections for the running Java version. Since Java 21, linked collections have methods whose types do not exist in
+ * older versions. So they have a second tracked class, which code woven for an older version cannot name.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -39,7 +40,7 @@ public final class NewCollections {
         }
     }
 
-    /** A map that was just created, and that nobody has seen, as one that fits the running Java. */
+    /** Converts a newly created, unpublished map to the tracked class for the running Java version. */
     public static <K, V> TrackedLinkedHashMap<K, V> fitting(TrackedLinkedHashMap<K, V> created) {
         try {
             return (TrackedLinkedHashMap<K, V>) MAP.invokeExact(created);
@@ -48,7 +49,7 @@ public final class NewCollections {
         }
     }
 
-    /** The same for a set. */
+    /** Converts a newly created, unpublished set to the tracked class for the running Java version. */
     public static <E> TrackedLinkedHashSet<E> fitting(TrackedLinkedHashSet<E> created) {
         try {
             return (TrackedLinkedHashSet<E>) SET.invokeExact(created);
@@ -64,32 +65,32 @@ public final class NewCollections {
         return failure instanceof Error error ? error : new AssertionError(failure);
     }
 
-    /** An empty linked map, as its constructor without parameters makes it. */
+    /** Replaces {@code new LinkedHashMap<>()}. */
     public static <K, V> LinkedHashMap<K, V> linkedHashMap() {
         return fitting(new TrackedLinkedHashMap<>());
     }
 
-    /** An empty linked set, as its constructor without parameters makes it. */
+    /** Replaces {@code new LinkedHashSet<>()}. */
     public static <E> LinkedHashSet<E> linkedHashSet() {
         return fitting(new TrackedLinkedHashSet<>());
     }
 
-    /** As the method of {@link HashMap} since Java 19. */
+    /** Replaces {@code HashMap.newHashMap} of Java 19. */
     public static <K, V> HashMap<K, V> newHashMap(int mappings) {
         return new TrackedHashMap<>(capacity(mappings, "mappings"));
     }
 
-    /** As the method of {@link LinkedHashMap} since Java 19. */
+    /** Replaces {@code LinkedHashMap.newLinkedHashMap} of Java 19. */
     public static <K, V> LinkedHashMap<K, V> newLinkedHashMap(int mappings) {
         return fitting(new TrackedLinkedHashMap<>(capacity(mappings, "mappings")));
     }
 
-    /** As the method of {@link HashSet} since Java 19. */
+    /** Replaces {@code HashSet.newHashSet} of Java 19. */
     public static <E> HashSet<E> newHashSet(int elements) {
         return new TrackedHashSet<>(capacity(elements, "elements"));
     }
 
-    /** As the method of {@link LinkedHashSet} since Java 19. */
+    /** Replaces {@code LinkedHashSet.newLinkedHashSet} of Java 19. */
     public static <E> LinkedHashSet<E> newLinkedHashSet(int elements) {
         return fitting(new TrackedLinkedHashSet<>(capacity(elements, "elements")));
     }

@@ -2,7 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import org.jspecify.annotations.Nullable;
 
-/** That elements were added at the end of a queue. */
+/** The undo entry for elements that were appended to a concurrent queue. */
 final class Offered extends Change {
     private final ConcurrentNodes<?> queue;
     private final Object[] added;
@@ -19,7 +19,7 @@ final class Offered extends Change {
         }
     }
 
-    /** Equal to one object only, and not before some others were asked for. */
+    /** A search key that matches one object by identity, and skips a given number of elements first. */
     static final class Same {
         private final Object object;
         private final int from;

@@ -8,28 +8,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an ordered collection knows of all that was ever put into it, and how one of its keys is
- * logged. Shared by the collection and its views, iterators and entries, all of which ask here
- * before they change something or hand something out.
+ * Tracks the kinds of keys and values that an ordered collection has ever held, and logs its keys. The collection
+ * shares this object with its views, iterators and entries, which all call it before they change or return anything.
  *
  * @param <K> keys, or elements of a set
  */
 abstract class OrderedContents<K> extends SpliceSource {
     private Marked owner;
 
-    /** Whether there may be keys whose hash or order can change: everything is copied then. */
+    /** Whether a key's hash code or order may change, in which case the whole collection is copied. */
     private boolean unstable;
 
-    /** As {@link KeyTypes} explains. */
+    /** Whether the keys count as unstable in command-logged calls only; see {@link KeyTypes}. */
     private boolean unstableInCommands;
 
-    /** Whether there may be something that is copied before a scope hands it out. */
+    /** Whether the collection may hold an untracked key or value. */
     private boolean reaching;
 
-    /** The class of the key that was looked at last, and is stable. */
+    /** A one-entry cache: the last class of a key that was found to be stable. */
     private @Nullable Class<?> stable;
 
-    /** The class of the value that was looked at last, and is not copied. */
+    /** A one-entry cache: the last class of a value that was found to need no copy. */
     private @Nullable Class<?> harmless;
 
     OrderedContents(Marked owner) {
@@ -40,30 +39,30 @@ abstract class OrderedContents<K> extends SpliceSource {
         return owner;
     }
 
-    /** Is from now on what another collection consists of; nobody has seen the one before. */
+    /** Transfers these contents to another collection. The previous owner must not have been published. */
     final void owner(Marked now) {
         owner = now;
     }
 
     /**
-     * Writes to the log what the collection has for a key. Said of what is there, not of a change:
-     * it is right to log a key that is not changed after all.
+     * Logs the current mapping of a key. The entry describes state, not a change, so logging a key that is not changed
+     * after all is harmless.
      */
     protected abstract void save(K key, UndoLog log);
 
-    /** The same for a key that the collection has not, and may not be able to compare with others. */
+    /** Logs that a key is absent, without comparing it with other keys, which may be impossible. */
     protected abstract void saveAbsent(K key, UndoLog log);
 
-    /** How many keys there are. */
+    /** Returns the number of keys. */
     abstract int size();
 
-    /** Says that the order itself may change. */
+    /** Notes that the ordering itself is mutable. */
     final void unstable() {
         unstable = true;
         reaching = true;
     }
 
-    /** Returns whether the collection finds a key that is not stable in the same place for ever. */
+    /** Returns whether a mutable key nevertheless keeps its position in this collection. */
     boolean keepsItsPlace(Object key) {
         return KeyTypes.isRecordOfValues(key);
     }
@@ -72,7 +71,7 @@ abstract class OrderedContents<K> extends SpliceSource {
         return unstable || (unstableInCommands && UndoLog.repeatable() != null);
     }
 
-    /** Before a key is put in that may not be there. */
+    /** Classifies a possibly new key before it is inserted. */
     final void admit(K key, @Nullable UndoLog log) {
         UndoLog.given(key);
         if (!unstable && key != null && key.getClass() != stable) {
@@ -94,8 +93,8 @@ abstract class OrderedContents<K> extends SpliceSource {
     }
 
     /**
-     * Tells the collection's keeper that what there is for a key was changed, unless the log of a scope has it. Only after the change: a checkpoint may be
-     * taken in the moment when it is told.
+     * Notifies the collection's keeper that a key's mapping has changed outside a scope. Must be called after the
+     * change, since the notification may trigger a checkpoint.
      */
     final void told(@Nullable Object key, @Nullable UndoLog log) {
         if (log == null && owner.reknit$mark() < 0) {
@@ -103,20 +102,20 @@ abstract class OrderedContents<K> extends SpliceSource {
         }
     }
 
-    /** The same for all keys. */
+    /** Like {@link #told}, for all keys. */
     final void allTold(@Nullable UndoLog log) {
         if (log == null && owner.reknit$mark() < 0) {
             Keeper.written(owner);
         }
     }
 
-    /** Before a key is put in, whether or not it is there already. */
+    /** Classifies and logs a new or existing key before it is inserted. */
     final void putting(K key, @Nullable UndoLog log) {
         admit(key, log);
         changing(key, log);
     }
 
-    /** Before a value is put in, or after, but before it is handed out. */
+    /** Classifies an inserted value. Must be called before the value is returned to anyone. */
     final void value(@Nullable Object key, @Nullable Object value) {
         UndoLog.mapped(key, value);
         if (!reaching && value != null && value.getClass() != harmless) {
@@ -128,14 +127,14 @@ abstract class OrderedContents<K> extends SpliceSource {
         }
     }
 
-    /** Before a key or its value is changed or removed. */
+    /** Logs a key before its mapping is changed or removed. */
     final void changing(K key, @Nullable UndoLog log) {
         if (log != null && logs(log)) {
             save(key, log);
         }
     }
 
-    /** The same, where it is known whether the key is there. */
+    /** Logs a key before a change, when the caller knows whether it is present. */
     final void changing(K key, boolean present, @Nullable UndoLog log) {
         if (log != null && logs(log)) {
             if (present) {
@@ -146,7 +145,7 @@ abstract class OrderedContents<K> extends SpliceSource {
         }
     }
 
-    /** Whether a change has to be logged by itself; if not, the whole collection was copied now. */
+    /** Returns true if the caller must log its change. Otherwise this method has copied the whole collection. */
     final boolean logs(UndoLog log) {
         boolean copies = isUnstable();
         if (copies) {
@@ -155,12 +154,12 @@ abstract class OrderedContents<K> extends SpliceSource {
         return !copies;
     }
 
-    /** Whether handing out takes more than the object itself. */
+    /** Returns whether returning a key or value may need a copy or a report. */
     final boolean isReaching() {
         return reaching;
     }
 
-    /** An object that is about to be handed out; null stays null. */
+    /** Copies or reports an object that is about to be returned, and returns it. Accepts null. */
     @SuppressWarnings("NullAway")
     final <T> T out(@Nullable T object) {
         if (reaching) {
@@ -169,7 +168,7 @@ abstract class OrderedContents<K> extends SpliceSource {
         return object;
     }
 
-    /** A copy of an entry that is about to be handed out. */
+    /** Like {@link #out}, for the key and value of an entry snapshot. */
     final <T extends Map.@Nullable Entry<?, ?>> T entryOut(T entry) {
         if (reaching && entry != null) {
             reach(entry.getKey());
@@ -178,7 +177,7 @@ abstract class OrderedContents<K> extends SpliceSource {
         return entry;
     }
 
-    /** What is about to be handed out in bulk. */
+    /** Like {@link #out}, for objects that are about to be exposed in bulk. */
     final void allOut(Iterable<?> objects) {
         if (reaching && (UndoLog.current() != null || owner.reknit$mark() != 0)) {
             objects.forEach(this::reach);

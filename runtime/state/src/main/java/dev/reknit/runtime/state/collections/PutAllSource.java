@@ -10,24 +10,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code putAll} is given: each entry is logged when the JDK class comes to put it in, so that
- * the table is still made large enough at once.
+ * Wraps the argument of {@code putAll}, and logs each entry just before the JDK class inserts it. The JDK class can
+ * thus still size its table once, in advance.
  */
 final class PutAllSource<K extends @Nullable Object, V extends @Nullable Object> extends AbstractMap<K, V> {
     private final MapContents<K, V> map;
     private final Map<? extends K, ? extends V> from;
 
-    /** Takes each key before it is put in, and after that; null if nobody wants to know. */
+    /** Receive each key before and after its insertion; null if not needed. */
     private final @Nullable Consumer<K> before;
 
     private final @Nullable Consumer<K> after;
 
-    /** What is put into a map that nobody has seen yet. */
+    /** Creates the source for a map that is not yet published. */
     PutAllSource(MapContents<K, V> map, Map<? extends K, ? extends V> from) {
         this(map, from, null, null);
     }
 
-    /** What is put into a map that somebody may have seen. */
+    /** Creates the source for a map that may be published. */
     static <K extends @Nullable Object, V extends @Nullable Object> PutAllSource<K, V> logged(
             MapLog<K, V> map, Map<? extends K, ? extends V> from, @Nullable UndoLog log) {
         return log == null
@@ -70,7 +70,7 @@ final class PutAllSource<K extends @Nullable Object, V extends @Nullable Object>
         return new Iterator<>() {
             private Map.@Nullable Entry<K, V> last;
 
-            /** Who asks has put in what it got before. */
+            /** By the time of this call, the map has inserted the previous entry. */
             @Override
             public boolean hasNext() {
                 Map.Entry<K, V> put = last;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** That some elements of a {@link CopyOnWriteArrayList} were removed by one call. */
+/** The undo entry for the elements that one call removed from a {@link CopyOnWriteArrayList}. */
 final class Removal extends Change {
     private final CopyOnWriteArrayList<?> list;
     private final List<@Nullable Object> elements = new ArrayList<>();
@@ -16,7 +16,7 @@ final class Removal extends Change {
         this.list = list;
     }
 
-    /** Learns what is to become of the next element. */
+    /** Records the next element, and whether it is removed. */
     void next(@Nullable Object element, boolean remove) {
         removed.set(elements.size(), remove);
         elements.add(element);

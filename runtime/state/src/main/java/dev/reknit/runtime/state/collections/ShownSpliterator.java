@@ -7,9 +7,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A spliterator of the JDK's over a tracked map, which shows to the log what it hands out. Parts of
- * it that run on other threads are in no scope: whoever makes one in a scope shows everything
- * before.
+ * Wraps a JDK spliterator over a tracked map, and passes each element to the undo log. A split may run on another
+ * thread, outside the scope, so code that creates one within a scope first passes all elements to the log.
  */
 final class ShownSpliterator<S extends @Nullable Object, T extends @Nullable Object> implements Spliterator<T> {
     private final Spliterator<S> real;

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a {@link TrackedTreeMap} or of a part of one: the JDK's set, iterators and entries,
- * asked by way of the map's {@link OrderedContents}.
+ * The entry set of a {@link TrackedTreeMap} or of a submap. It wraps the JDK's set, iterators and entries, and logs
+ * through the map's {@link OrderedContents}.
  */
 final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements TrackedCollection {
     private final transient OrderedContents<K> contents;
@@ -64,7 +64,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
         return new Split<>(contents, view.spliterator());
     }
 
-    /** An entry of the tree, which logs what it had before its value is set. */
+    /** An entry of the tree that logs its old value before a new one is set. */
     private static final class Entry<K, V> implements Map.Entry<K, V>, TrackedCollection {
         private final transient OrderedContents<K> contents;
         private final transient Map.Entry<K, V> entry;

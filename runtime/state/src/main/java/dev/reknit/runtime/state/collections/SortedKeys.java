@@ -12,8 +12,8 @@ import java.util.Spliterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a {@link TrackedTreeMap} or of a part of one, or a part of a {@link TrackedTreeSet}:
- * the JDK's view, asked by way of the collection's {@link OrderedContents}.
+ * The key set of a {@link TrackedTreeMap} or of a submap, or a subset of a {@link TrackedTreeSet}. It wraps the JDK's
+ * view, and logs through the collection's {@link OrderedContents}.
  */
 final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, TrackedCollection, Serializable {
     private static final long serialVersionUID = 1L;
@@ -40,17 +40,19 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         this.ofMap = ofMap;
     }
 
-    /** A part of a set. */
+    /** Wraps a subset of a set. */
     static <E> SortedKeys<E> ofSet(OrderedContents<E> contents, NavigableSet<E> part) {
         return new SortedKeys<>(contents, part, part, false);
     }
 
-    /** The keys of a part of a map. */
+    /** Wraps the keys of a submap. */
     static <E> SortedKeys<E> ofMap(OrderedContents<E> contents, NavigableSet<E> keys) {
         return ofMap(contents, keys, keys);
     }
 
-    /** The keys of a whole map, the second time as those of a part. */
+    /**
+     * Wraps the keys of a whole map. {@code asPart} has the same keys as a submap's view, for deriving further views.
+     */
     static <E> SortedKeys<E> ofMap(OrderedContents<E> contents, NavigableSet<E> keys, NavigableSet<E> asPart) {
         return new SortedKeys<>(contents, keys, asPart, true);
     }
@@ -72,7 +74,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         return view.add(element) && told(element, log);
     }
 
-    /** Asks the view first, which may refuse what cannot be compared with what is there. */
+    /** Queries the view first, which may reject an element that is not comparable with the others. */
     private void changing(E element, @Nullable UndoLog log) {
         if (log != null) {
             contents.changing(element, contents.size() > 0 && view.contains(element), log);
@@ -215,7 +217,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         return tailSet(from, true);
     }
 
-    /** In a stream it is the JDK's view, which not all can be written to. */
+    /** Serializes the JDK's view instead, which is not always serializable. */
     private Object writeReplace() {
         return view;
     }

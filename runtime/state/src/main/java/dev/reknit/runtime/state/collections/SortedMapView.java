@@ -15,9 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a {@link TrackedTreeMap}, or the whole the other way round: the JDK's view, asked by way
- * of the map's {@link OrderedContents}. What it inherits calls the methods here. A key out of the
- * view's range may be logged as absent before the JDK refuses it, which does no harm.
+ * A submap or descending view of a {@link TrackedTreeMap}. It wraps the JDK's view, and logs through the map's
+ * {@link OrderedContents}. Inherited methods call the ones here. A key outside the view's range may be logged as absent
+ * before the JDK rejects it, which is harmless.
  */
 final class SortedMapView<K, V> extends AbstractMap<K, V>
         implements NavigableMap<K, V>, TrackedCollection, Serializable {
@@ -100,14 +100,14 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         changing(key, log);
     }
 
-    /** Asks the view first, which may refuse a key that cannot be compared with what is in the map. */
+    /** Queries the view first, which may reject a key that is not comparable with the others. */
     private void changing(K key, @Nullable UndoLog log) {
         if (log != null) {
             contents.changing(key, contents.size() > 0 && view.containsKey(key), log);
         }
     }
 
-    /** The function will be given it. */
+    /** Copies the old value if necessary, since the remapping function will receive it. */
     private void reachOld(K key) {
         if (contents.isReaching()) {
             contents.out(view.get(key));
@@ -285,7 +285,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         return tailMap(from, true);
     }
 
-    /** In a stream it is the JDK's view of a map that is not tracked. */
+    /** Serializes the JDK's view instead, which deserializes as a view of an untracked map. */
     private Object writeReplace() {
         return view;
     }

@@ -7,13 +7,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * That a {@link CopyOnWriteArrayList} was sorted. Taken back by putting each element where it was; if
- * others changed the list since, by sorting it again, with what they added at the end.
+ * The undo entry for sorting a {@link CopyOnWriteArrayList}. It returns each element to its former position. If other
+ * threads have changed the list since, it sorts by former position instead, with their additions at the end.
  */
 final class Sorting extends Change {
     private final CopyOnWriteArrayList<@Nullable Object> list;
 
-    /** Null until the first comparison: without one, there is nothing to take back. */
+    /** The former order. Null until the first comparison; without one, there is nothing to undo. */
     @Nullable
     Object @Nullable [] before;
 

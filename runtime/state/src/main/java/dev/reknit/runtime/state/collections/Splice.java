@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** That some elements in a row of a {@link CopyOnWriteArrayList} gave way to others. */
+/** The undo entry for a range of a {@link CopyOnWriteArrayList} that was replaced by other elements. */
 final class Splice extends Change {
     private final CopyOnWriteArrayList<@Nullable Object> list;
     private final int place;
 
-    /** The elements that are no longer there; may be filled while the change is made. */
+    /** The removed elements. May be filled in while the change is made. */
     final List<@Nullable Object> before;
 
-    /** The elements that are there now; likewise. */
+    /** The inserted elements. May be filled in while the change is made. */
     final List<@Nullable Object> after;
 
     @SuppressWarnings("unchecked")
@@ -34,7 +34,7 @@ final class Splice extends Change {
         if (!after.isEmpty() && !removeInPlace(missing)) {
             missing.removeIf(this::removeLast);
         }
-        // What others removed stays removed.
+        // An element that another thread has removed stays removed.
         List<@Nullable Object> back = new ArrayList<>(before);
         for (Object each : missing) {
             removeSame(back, each);
@@ -53,7 +53,7 @@ final class Splice extends Change {
         }
     }
 
-    /** In one step; elements that are not where they were put belong to others. */
+    /** Restores the range in one step. A position whose element another thread has replaced is left alone. */
     private void replace() {
         int[] index = {-place};
         list.replaceAll(each -> {
@@ -62,7 +62,7 @@ final class Splice extends Change {
         });
     }
 
-    /** Removes in one step those that are where they were put. */
+    /** Removes, in one step, the inserted elements that are still at their positions. */
     private boolean removeInPlace(List<@Nullable Object> missing) {
         int[] index = {-place};
         boolean[] found = new boolean[after.size()];

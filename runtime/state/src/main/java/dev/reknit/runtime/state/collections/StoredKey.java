@@ -7,9 +7,9 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a hash table for the key object that it has: equal to a given key and of the same hash, it
- * remembers what it was compared with. A lookup costs what one by the key does, but in a bin of
- * many keys with one hash, which is searched without help of their order.
+ * A probe that finds the key object stored in a hash table. It has the hash code of a given key, and remembers the
+ * object that it was found equal to. A lookup costs as much as one by the key, except in a tree bin, which is searched
+ * without using the keys' order.
  *
  * @hidden Internal; not part of the API.
  */
@@ -52,7 +52,7 @@ public final class StoredKey {
         return collection instanceof TrackedConcurrentHashMap || collection instanceof TrackedEnumMap;
     }
 
-    /** The key that it was found equal to; null before. */
+    /** Returns the stored key that matched, or null if none has. */
     @Nullable
     Object found() {
         return found;

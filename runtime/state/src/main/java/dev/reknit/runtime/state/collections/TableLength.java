@@ -7,27 +7,30 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * How long the table of a {@link java.util.HashMap} is, which the map does not tell: its iteration order depends on it, so a map that is read from a
- * store needs a table of the same length. A length of 0 is that of a map that has no table yet; one that was asked for and not made yet is
- * negative. Only for the usual load.
+ * Models the table length of a {@link java.util.HashMap}, which the map does not expose. The iteration order depends on
+ * it, so a map that is loaded from a store needs a table of the same length. A length of 0 means that the map has no
+ * table yet; a negative length was requested, but is not yet allocated. Only the default load factor is modelled.
  *
  * @hidden Internal; not part of the API.
  */
 public final class TableLength {
     static final float LOAD = 0.75f;
 
-    /** Of a map with another load. */
+    /** The length for a map with any other load factor. */
     static final int UNKNOWN = Integer.MIN_VALUE;
 
     private static final int USUAL = 16;
     private static final int MOST = 1 << 30;
 
-    /** Whether the table of a copy is no longer than it has to be, as in Java 19, and in later updates of former ones. */
+    /**
+     * Whether the copy constructor allocates the smallest sufficient table, as it does since Java 19 and in later
+     * updates of earlier versions.
+     */
     private static final boolean ROUNDS_UP = isCopyShort();
 
     private TableLength() {}
 
-    /** Twelve fit into a table of 16, where the last of these keys comes second. */
+    /** Probes the JDK: twelve keys fit a table of 16, in which the last of these keys iterates second. */
     private static boolean isCopyShort() {
         Map<Integer, Integer> map = new HashMap<>();
         for (int key = 0; key < 11; key++) {
@@ -37,7 +40,7 @@ public final class TableLength {
         return List.copyOf(new HashMap<>(map).keySet()).get(1) == USUAL;
     }
 
-    /** That of a map with an initial capacity. */
+    /** Returns the length for a new map with an initial capacity. */
     static int asked(int capacity) {
         return -powerFrom(capacity);
     }
@@ -54,7 +57,7 @@ public final class TableLength {
         return (int) (length * LOAD);
     }
 
-    /** After something was put in, so that there are so many. */
+    /** Returns the length after an insertion that brings the map to this size. */
     static int put(int length, int size) {
         int made = made(length);
         while (size > most(made) && made < MOST) {
@@ -63,12 +66,12 @@ public final class TableLength {
         return made;
     }
 
-    /** Whether there is room for so many. */
+    /** Returns whether a table holds this many entries without growing. */
     static boolean hasRoom(int length, int size) {
         return size <= most(made(length));
     }
 
-    /** Before so many others are put in at once. */
+    /** Returns the length that {@code putAll} chooses before it adds this many entries. */
     static int putAll(int length, int others) {
         if (others == 0) {
             return length;
@@ -88,14 +91,14 @@ public final class TableLength {
         return (int) least > -asked ? powerFrom((int) least) : -asked;
     }
 
-    /** Whether {@link #putAll} is another in other versions of Java. */
+    /** Returns whether the result of {@link #putAll} differs between Java versions. */
     static boolean dependsOnVersion(int length, int others) {
         return length <= 0 && others > 0 && first(length, others, true) != first(length, others, false);
     }
 
     /**
-     * How many elements a store is to say that a collection has, so that it is made with a table of the same length again. Of those that do not log
-     * their changes, what is usual is taken.
+     * Returns the expected size to store for a collection, so that it is recreated with a table of the same length. For
+     * an untracked collection, the default length for its size is assumed.
      */
     public static int expected(Object collection, int size) {
         if (collection instanceof TrackedHashMap<?, ?> map) {
@@ -103,21 +106,24 @@ public final class TableLength {
         } else if (collection instanceof TrackedHashSet<?> set) {
             return expected(set.table().tableLength(), size);
         } else if (collection instanceof ConcurrentHashMap) {
-            return expected(put(0, size + 1), size); // It grows one sooner.
+            return expected(put(0, size + 1), size); // It grows one entry sooner.
         }
         return collection.getClass() == HashMap.class || collection.getClass() == HashSet.class
                 ? expected(put(0, size), size)
                 : size;
     }
 
-    /** The initial capacity of a hash table that a store {@linkplain #expected says} so many of. Nothing is moved while it is filled. */
+    /**
+     * Returns the initial capacity for a stored {@linkplain #expected expected size}. The table is not resized while it
+     * is filled.
+     */
     public static int capacity(int expected) {
         return (int) Math.min(MOST, expected * 4L / 3 + 1);
     }
 
     /**
-     * Gives an empty collection the table of the one that a store {@linkplain #expected says} so many of. That of a map is made at once: {@code putAll} would
-     * choose another length for it.
+     * Gives an empty collection the table length for a stored {@linkplain #expected expected size}. A map's table is
+     * allocated at once, since {@code putAll} would choose a different length.
      */
     public static void restore(Object collection, int expected) {
         if (expected == 0) {
@@ -136,7 +142,7 @@ public final class TableLength {
         return length != UNKNOWN && !hasRoom(length, size);
     }
 
-    /** Whether a table has grown, or was made with another length than one key would have given it. */
+    /** Returns whether two lengths differ, counting a missing table as the one that the first insertion allocates. */
     static boolean differs(int before, int now) {
         return made(now) != made(before);
     }

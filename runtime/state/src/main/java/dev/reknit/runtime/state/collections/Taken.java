@@ -3,7 +3,7 @@ package dev.reknit.runtime.state.collections;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** That an element was taken out of a queue, from behind some others. */
+/** The undo entry for an element that was removed from a concurrent queue, with its position. */
 final class Taken extends Change {
     private final ConcurrentNodes<Object> queue;
     private @Nullable Object element;
@@ -14,13 +14,13 @@ final class Taken extends Change {
         this.queue = (ConcurrentNodes<Object>) queue;
     }
 
-    /** It was the first. */
+    /** Records that the head was removed. */
     void first(Object polled) {
         element = polled;
         done = true;
     }
 
-    /** Takes an element out that has been seen behind so many others; false if others have it. */
+    /** Removes an element that was seen at the given index. Returns false if another thread has removed it. */
     boolean take(Object seen, int behind) {
         element = seen;
         place = behind;

@@ -15,9 +15,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@link ArrayDeque} that logs its changes. Storage and reading are the superclass's, as are the
- * many methods that only call those here. An element that was taken out of the middle is put back
- * from the nearer end, as it was taken out.
+ * An {@link ArrayDeque} that logs its changes. The superclass provides storage and reading, and many methods that only
+ * call the ones overridden here. An element that was removed from the middle is restored from the nearer end.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -35,7 +34,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     private transient Elements elements = new Elements(this);
 
-    /** How often the deque was changed, but by iterators; it tells them that their index is wrong. */
+    /** The number of modifications, by which an iterator detects that its index is stale. */
     private transient int changes;
 
     /** Creates an empty deque. */
@@ -263,13 +262,13 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         return log;
     }
 
-    /** Tells the keeper of a change that was made, unless a log has it. */
+    /** Reports a completed change to the recorder, and to the keeper if no scope is open. */
     private void told(@Nullable UndoLog log) {
         elements.changedAnywhere();
         notifyKeeper(log);
     }
 
-    /** The same for a change at a known index. */
+    /** Reports a completed change at a known index. */
     private void told(@Nullable UndoLog log, int index, int removed, int added) {
         elements.spliced(index, removed, added);
         notifyKeeper(log);
@@ -310,7 +309,10 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         return new ArrayDeque<>(this);
     }
 
-    /** One of the superclass's iterators, which remove elements past every method; and its index. */
+    /**
+     * Wraps an iterator of the superclass, which removes elements without calling any overridable method, and tracks
+     * its index.
+     */
     private final class Cursor implements Iterator<E> {
         private final Iterator<E> under;
         private final int step;
@@ -343,7 +345,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
             last = null;
             UndoLog log;
             if (removed == null || expected != changes) {
-                // Where it is, only the superclass knows. Nor will this iterator ever know again.
+                // The index is stale, and this iterator cannot recover it.
                 log = saveAll();
             } else {
                 log = saveRemoval(index - step, removed);

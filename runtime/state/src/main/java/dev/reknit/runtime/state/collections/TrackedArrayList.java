@@ -20,10 +20,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@link ArrayList} that logs its changes. Storage and reading are the superclass's. A change of
- * one element is logged as that element; one of a range as the range's elements before, which costs
- * no more than making it. The superclass's own iterators change the list by its public methods only,
- * and need no others.
+ * An {@link ArrayList} that logs its changes. The superclass provides storage and reading. A change of one element logs
+ * that element; a change of a range logs the range's old elements, which costs no more than the change itself. The
+ * superclass's iterators change the list only through its public methods, so they need no logging of their own.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -146,7 +145,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         return old;
     }
 
-    /** To be called before an element is replaced; gives what to {@linkplain #told tell} of that afterwards. */
+    /** Logs an element before it is replaced. Returns the log to pass to {@link #told} afterwards. */
     @Nullable
     UndoLog saveElement(int index) {
         UndoLog log = UndoLog.current();
@@ -307,7 +306,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         }
     }
 
-    /** Takes note of an element that the list is about to get from an operator. */
+    /** Notes an element that an operator has produced, and returns it. */
     E given(E element) {
         elements.given(element);
         return element;
@@ -332,7 +331,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         return log;
     }
 
-    /** To be called before elements of a range are changed or removed; gives what to {@linkplain #told tell} of that afterwards. */
+    /** Logs a range before its elements are changed or removed. Returns the log to pass to {@link #told} afterwards. */
     @Nullable
     UndoLog saveRange(int from, int to) {
         UndoLog log = UndoLog.current();
@@ -351,13 +350,13 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         log.end(ArrayListUndo.SPLICED);
     }
 
-    /** Tells the keeper of a change that was made, unless a log has it. */
+    /** Reports a completed change to the recorder, and to the keeper if no scope is open. */
     void told(@Nullable UndoLog log) {
         elements.changedAnywhere();
         notifyKeeper(log);
     }
 
-    /** The same for a change at a known index. */
+    /** Reports a completed change at a known index. */
     void told(@Nullable UndoLog log, int index, int removed, int added) {
         elements.spliced(index, removed, added);
         notifyKeeper(log);
@@ -398,7 +397,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         return new ArrayList<>(this);
     }
 
-    /** Puts back the elements of a range, which may have become longer or shorter since. */
+    /** Restores the elements of a range, which may have become longer or shorter since. */
     void putBack(int from, @Nullable Object[] before, int size) {
         int now = before.length + size() - size;
         if (now != before.length) {

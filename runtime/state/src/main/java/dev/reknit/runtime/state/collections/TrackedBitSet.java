@@ -10,10 +10,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link BitSet} that logs its changes. The bits are the superclass's, since other sets look at
- * them there. Of a change of one bit that bit is logged, of a range the range's bits, of all their
- * words. A range can be put back only run by run, so one that is much of the set is logged
- * as all.
+ * A {@link BitSet} that logs its changes. The bits stay in the superclass, since other sets read them from there. A
+ * change logs one bit, a range of bits, or all words. A range can only be restored run by run, so a range that covers
+ * much of the set is logged as all words.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -159,13 +158,13 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
         return log;
     }
 
-    /** Tells the keeper of a change that was made, unless a log has it. */
+    /** Reports a completed change to the recorder, and to the keeper if no scope is open. */
     private void told(@Nullable UndoLog log) {
         splices.changedAnywhere();
         notifyKeeper(log);
     }
 
-    /** The same for a change of the bits from one index up to and including another. */
+    /** Reports a completed change of the bits from {@code first} to {@code last}, inclusive. */
     private void told(@Nullable UndoLog log, int first, int last) {
         SpliceRecorder recorder = splices.recorder;
         if (recorder != null) {

@@ -16,17 +16,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link ConcurrentHashMap} that logs, key by key, what the thread of a scope changes. It is
- * serialized as a {@code ConcurrentHashMap}.
+ * A {@link ConcurrentHashMap} that logs, key by key, the changes of a thread that is in a scope. It is serialized as a
+ * {@code ConcurrentHashMap}.
  *
- * <p>In a scope every change is a {@code compute}: what there was is logged while the key is locked.
- * A change is taken back only if the map still has what the change left ({@link ConcurrentUndo}).
- * Other threads see changes before the scope has ended; this map isolates nothing.
+ * <p>Within a scope, every change is a {@code compute}, so the old value is logged while the key is locked. A change is
+ * rolled back only if the map still holds the value that it wrote ({@link ConcurrentUndo}). The map provides no
+ * isolation: other threads see changes before the scope has ended.
  *
- * <p><b>Limits.</b> It is never copied as a whole, since other threads use it: a key whose hash a
- * scope changes is lost, as in any hash table. Removals by way of {@link #keySet()}, whose class the
- * JDK has made final, are taken back if the view was asked for in the scope; so are, then, those that
- * other threads made since, by any way. {@link KeySetUndo} has more.
+ * <p><b>Limits.</b> The map is never copied as a whole, since other threads use it. So a key whose hash code a call
+ * changes is lost, as in any hash table. Removals through {@link #keySet()}, whose class is final in the JDK, are
+ * rolled back if the view was requested within the scope. That also restores entries that other threads have removed
+ * since; see {@link KeySetUndo}.
  *
  * @param <K> the type of keys
  * @param <V> the type of values
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> implements TrackedCollection {
     private static final long serialVersionUID = 1L;
 
-    /** In which scope the set of keys was asked for last. */
+    /** The epoch in which the key set was last requested. */
     private transient long keysAsked;
 
     /** For {@link KeyCount}; null until the key set of a durable map is handed out outside of scopes. */
@@ -146,7 +146,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         return exchange(key, Objects.requireNonNull(expected), value);
     }
 
-    /** Sets, or removes if there is no new one, a value that is the expected one. */
+    /** Replaces a value that equals the expected one, or removes the entry if the new value is null. */
     @SuppressWarnings("unchecked") // Any object may be asked for.
     private boolean exchange(Object key, @Nullable Object expected, @Nullable V value) {
         UndoLog log = UndoLog.current();
@@ -188,7 +188,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         return super.containsKey(key) ? replace(key, value, log) : null;
     }
 
-    /** Sets, or removes if there is no new one, a value. */
+    /** Replaces an existing value, or removes the entry if the new value is null. */
     private @Nullable V replace(K key, @Nullable V value, UndoLog log) {
         Held<V> held = new Held<>();
         super.computeIfPresent(key, (same, now) -> {
@@ -271,7 +271,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         return value;
     }
 
-    /** Before a computed value is put in, while the key is locked. */
+    /** Logs a computed value before it is stored, while the key is locked. */
     private @Nullable V computed(K key, @Nullable V now, @Nullable V next, @Nullable UndoLog log) {
         entries.noteValue(key, next);
         if (log != null && now != next) {
@@ -313,7 +313,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         }
     }
 
-    /** Removes entries as they were when the test saw them. */
+    /** Removes the entries that match, unless their values have changed since the test. */
     boolean removeIf(BiPredicate<K, V> test) {
         entries.iterating();
         boolean removed = false;
@@ -345,7 +345,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     @Override
     public KeySetView<K, V> keySet(V mappedValue) {
         entries.noteValue(null, mappedValue);
-        // It will put keys in by itself.
+        // The view will add keys that this map never sees.
         entries.noteKey(new Object[0]);
         UndoLog log = UndoLog.current();
         if (log != null) {
@@ -385,7 +385,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         return new ConcurrentHashMap<>(this);
     }
 
-    /** What a function found. */
+    /** Carries the old value out of a remapping function. */
     private static final class Held<V> {
         private @Nullable V value;
 

@@ -16,11 +16,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link ConcurrentLinkedQueue} that logs its changes. What was polled goes back to the front, which the
- * superclass cannot do: so the elements are in a {@link ConcurrentLinkedDeque}, of the same guarantees,
- * and the superclass's nodes are not used. Taken back is what this thread did: an offered element
- * goes, unless another thread has polled it; a polled one returns to the front; one that was removed from
- * behind others returns behind as many.
+ * A {@link ConcurrentLinkedQueue} that logs its changes. A rollback returns a polled element to the front, which the
+ * superclass cannot do. So the elements are held in a {@link ConcurrentLinkedDeque}, which has the same guarantees, and
+ * the superclass's nodes are unused.
+ *
+ * <p>A rollback undoes only this thread's changes: an offered element is removed, unless another thread has polled it;
+ * a polled element returns to the front; an element that was removed from the middle returns to the same index.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -256,7 +257,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
         removeIf(element -> true);
     }
 
-    /** Tells the keeper, after a change outside of scopes. */
+    /** Notifies the keeper after a change outside a scope. */
     private void told() {
         if (mark < 0) {
             Keeper.written(this);

@@ -23,9 +23,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link CopyOnWriteArrayList} that logs its changes. Each is a {@link Splice}, learnt under the
- * superclass's lock, or from what its method returns; taking it back leaves alone what other
- * threads did meanwhile.
+ * A {@link CopyOnWriteArrayList} that logs its changes. Each change is recorded as a {@link Change}, under the
+ * superclass's lock or from the result of its method. Undoing it preserves the changes that other threads have made
+ * meanwhile.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -84,7 +84,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
             try {
                 return get(size - 1);
             } catch (IndexOutOfBoundsException shrunk) {
-                // By another thread.
+                // Another thread has removed an element; retry.
             }
         }
     }
@@ -286,7 +286,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         return removing(filter);
     }
 
-    /** The superclass asks the filter for one element after the other, under its lock. */
+    /** The superclass calls the filter for each element in order, under its lock. */
     private boolean removing(Predicate<? super E> filter) {
         allOut();
         UndoLog log = UndoLog.current();
@@ -353,7 +353,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         change.done = true;
     }
 
-    /** Tells the keeper, after a change outside of scopes. */
+    /** Notifies the keeper after a change outside a scope. */
     void told() {
         if (mark < 0) {
             Keeper.written(this);

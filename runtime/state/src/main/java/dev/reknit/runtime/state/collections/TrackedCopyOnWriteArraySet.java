@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link CopyOnWriteArraySet} that logs its changes: a {@link TrackedCopyOnWriteArrayList} does. The
- * superclass's list stays empty, since it adds at its end only, and so cannot put back an element.
+ * A {@link CopyOnWriteArraySet} that logs its changes by delegating to a {@link TrackedCopyOnWriteArrayList}. The
+ * superclass's list stays empty: it can only append, and so cannot restore an element's position.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

@@ -13,13 +13,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a {@link TrackedCopyOnWriteArrayList}. The JDK's own does the work, and refuses to where
- * the list was changed by other means; so what it has before and after a change is the whole change.
+ * A sublist of a {@link TrackedCopyOnWriteArrayList}. It delegates to the JDK's sublist, which throws if the list was
+ * changed by other means. So the sublist's contents before and after an operation describe the whole change.
  */
 final class TrackedCopyOnWriteSubList<E extends @Nullable Object> extends SubListView<E> {
     private final TrackedCopyOnWriteArrayList<E> list;
 
-    /** Where in the list it begins. */
+    /** The index in the list at which this sublist begins. */
     private final int offset;
 
     TrackedCopyOnWriteSubList(TrackedCopyOnWriteArrayList<E> list, List<E> under, int offset) {

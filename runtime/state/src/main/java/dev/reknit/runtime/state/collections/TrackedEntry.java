@@ -3,7 +3,7 @@ package dev.reknit.runtime.state.collections;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An entry object of the JDK's, whose value is logged before it is set. */
+/** Wraps a JDK map entry, and logs its old value before a new one is set. */
 final class TrackedEntry<K extends @Nullable Object, V extends @Nullable Object> implements Map.Entry<K, V> {
     private final MapContents<K, V> map;
     private final Map.Entry<K, V> entry;

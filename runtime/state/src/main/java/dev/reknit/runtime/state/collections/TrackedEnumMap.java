@@ -13,9 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An {@link EnumMap} that logs its changes. It is serialized as an {@code EnumMap}.
  *
- * <p>An {@code EnumMap} that code which is not woven makes from this one takes the values without
- * asking for them; what it does to them in a scope is taken back only if the scope has come upon
- * them.
+ * <p>If unwoven code copies this map into another {@code EnumMap}, the JDK reads the values directly. Changes to those
+ * values are rolled back only if the scope has accessed them in some other way.
  *
  * @param <K> the enum of the keys
  * @param <V> the type of values
@@ -73,7 +72,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
 
     @Override
     public void putAll(Map<? extends K, ? extends V> from) {
-        // Another EnumMap would be asked for its array.
+        // The superclass would copy another EnumMap's array directly, without logging.
         from.forEach(this::put);
     }
 
@@ -131,7 +130,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
         return new EnumMap<>(this);
     }
 
-    /** Arrays of them have copies. */
+    /** The entry set. As in the JDK, its {@code toArray} returns copies of the entries. */
     private static final class Entries<K, V extends @Nullable Object> extends MapViews.Entries<K, V> {
         private final MapContents<K, V> map;
         private final Set<Map.Entry<K, V>> entries;
@@ -167,7 +166,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
         mark = now;
     }
 
-    /** With the operations of {@link EnumMap}. */
+    /** The log, with access to the unlogged operations of {@link EnumMap}. */
     private final class Log extends MapLog<K, V> {
         Log() {}
 
@@ -224,7 +223,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
             return has(entry.getKey());
         }
 
-        /** It would put a value into the map that the map does not count. */
+        /** Copies the map: setting a removed entry stores a value without updating the size. */
         @Override
         void saveDetached(Map.Entry<K, V> entry, UndoLog log) {
             copy(log);

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A {@link HashMap} that logs its changes. It is serialized as a {@code HashMap}.
  *
- * <p>Before each change it logs what there was for the key; a removal also finds the key object
- * that was in the map, so that this one comes back. After a rollback, keys of one bin may be
- * iterated in another order than before. {@link MapLog} has the details.
+ * <p>Before each change it logs the key's current mapping. A removal also logs the stored key object, so that a
+ * rollback restores that same object. After a rollback, the keys of one bin may iterate in a different order. See
+ * {@link MapLog} for details.
  *
  * @param <K> the type of keys
  * @param <V> the type of values
@@ -249,14 +249,19 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         return merged;
     }
 
-    /** Has the table grow at once that the next change would have grow: one that is read from a store has grown, too. */
+    /**
+     * Performs a resize that the JDK would defer to the next change, so that the table matches one loaded from a store.
+     */
     private void growAfter(K key, int before) {
         if (entries.isToGrow(before, size())) {
             V unused = super.compute(key, (same, value) -> value);
         }
     }
 
-    /** A function that is shown the old value, after which the entry is saved: it may have changed it. */
+    /**
+     * Wraps a remapping function. The old value is copied before the function runs, and the entry is logged after it,
+     * since the function may have changed the entry.
+     */
     private <T> BiFunction<T, V, @Nullable V> saving(
             BiFunction<? super T, ? super V, ? extends @Nullable V> remapping, K key, UndoLog log) {
         Objects.requireNonNull(remapping);
@@ -330,7 +335,10 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         return entries;
     }
 
-    /** Has the table of an empty map grow as if so many were put in: {@code putAll} makes room for as many as it is told of. */
+    /**
+     * Grows the table of an empty map as if this many entries were added. {@code putAll} sizes the table by the size
+     * that its argument reports.
+     */
     @SuppressWarnings("NullAway") // The entry is gone before anybody sees it.
     void growFor(int many) {
         entries.expect(many);
@@ -362,9 +370,9 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         mark = now;
     }
 
-    /** With the operations of {@link HashMap}. */
+    /** The log, with access to the unlogged operations of {@link HashMap}. */
     private final class Log extends HashTableLog<K, V> {
-        /** Is in no map. */
+        /** A sentinel value that no map contains. */
         private static final Object MARK = new Object();
 
         Log() {}
@@ -420,7 +428,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
             return TrackedHashMap.super.values().toArray();
         }
 
-        /** The map does not tell whether an entry was removed, but what it has for the key. */
+        /** The JDK does not reveal whether an entry was removed, so this sets a sentinel and looks the key up. */
         @Override
         @SuppressWarnings("unchecked") // Nobody sees the mark as a V.
         boolean isAttached(Map.Entry<K, V> entry) {

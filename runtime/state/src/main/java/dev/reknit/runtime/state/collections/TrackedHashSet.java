@@ -140,7 +140,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
         return entries;
     }
 
-    /** Has the table of an empty set grow as if so many were put in. */
+    /** Grows the table of an empty set as if this many elements were added. */
     @SuppressWarnings("unchecked") // They are gone before anybody sees them.
     void growFor(int many) {
         for (int i = 0; i < many; i++) {
@@ -162,7 +162,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
         mark = now;
     }
 
-    /** With the operations of {@link HashSet}. */
+    /** The log, with access to the unlogged operations of {@link HashSet}. */
     private final class Log extends HashTableLog<E, @Nullable Object> {
         Log() {}
 

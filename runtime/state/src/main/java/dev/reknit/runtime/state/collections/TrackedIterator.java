@@ -5,17 +5,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An iterator of the JDK's over a tracked map, which logs what it removes and shows to the log what
- * it hands out.
+ * Wraps a JDK iterator over a tracked map. It logs removals, and passes each returned object to the undo log.
  *
- * @param <S> what the JDK's iterator gives
- * @param <T> what this one gives
+ * @param <S> the element type of the JDK's iterator
+ * @param <T> the element type of this iterator
  */
 abstract class TrackedIterator<S extends @Nullable Object, T extends @Nullable Object> implements Iterator<T> {
     private final MapContents<?, ?> map;
     private final Iterator<S> real;
 
-    /** What was given last; null also while nothing can be removed. */
+    /** The element that was returned last; null while there is none to remove. */
     private @Nullable S last;
 
     private boolean removable;
@@ -26,7 +25,7 @@ abstract class TrackedIterator<S extends @Nullable Object, T extends @Nullable O
         map.iterating();
     }
 
-    /** One over the keys. */
+    /** Returns an iterator over the keys. */
     static <K extends @Nullable Object> Iterator<K> keys(MapContents<K, ?> map, Iterator<K> real) {
         return new TrackedIterator<>(map, real) {
             @Override
@@ -42,7 +41,7 @@ abstract class TrackedIterator<S extends @Nullable Object, T extends @Nullable O
         };
     }
 
-    /** One over the values, made of one over the entries. */
+    /** Returns an iterator over the values, given one over the entries. */
     static <K extends @Nullable Object, V extends @Nullable Object> Iterator<V> values(
             MapContents<K, V> map, Iterator<Map.Entry<K, V>> real) {
         return new OverEntries<K, V, V>(map, real) {
@@ -53,7 +52,7 @@ abstract class TrackedIterator<S extends @Nullable Object, T extends @Nullable O
         };
     }
 
-    /** One over the entries. */
+    /** Returns an iterator over the entries. */
     static <K extends @Nullable Object, V extends @Nullable Object> Iterator<Map.Entry<K, V>> entries(
             MapContents<K, V> map, Iterator<Map.Entry<K, V>> real) {
         return new OverEntries<K, V, Map.Entry<K, V>>(map, real) {

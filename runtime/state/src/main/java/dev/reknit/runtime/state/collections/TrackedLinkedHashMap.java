@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link LinkedHashMap} that logs its changes, in order of insertion or of access, also those made by
- * way of its views, iterators and entries. Of the superclass it has the type only: the entries are in a {@link LinkedHashTable}.
+ * A {@link LinkedHashMap}, in insertion or access order, that logs its changes, including those made through its views,
+ * iterators and entries. It uses only the type of its superclass: the entries are in a {@link LinkedHashTable}.
  *
  * <p>Extended by {@code SequencedLinkedHashMap} only.
  *
@@ -69,7 +69,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         putAll(map);
     }
 
-    /** Creates a map in place of another one, which nobody has seen. */
+    /** Creates a map that takes over the contents of an unpublished one. */
     TrackedLinkedHashMap(TrackedLinkedHashMap<K, V> from, LinkedHashTable<K, V> chain) {
         this.chain = chain;
         this.byAccess = from.byAccess;
@@ -373,7 +373,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         return clone;
     }
 
-    /** In a stream it is a {@link LinkedHashMap}. */
+    /** Serializes a plain {@link LinkedHashMap} instead. */
     final Object writeReplace() {
         if (WrappedObjects.isAsked()) {
             return this;

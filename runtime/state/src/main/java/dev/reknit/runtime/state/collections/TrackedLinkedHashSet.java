@@ -12,8 +12,8 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link LinkedHashSet} that logs its changes, also those made by way of its iterators. Of the superclass it has
- * the type only: the elements are the keys of a {@link LinkedHashTable}.
+ * A {@link LinkedHashSet} that logs its changes, including those made through its iterators. It uses only the type of
+ * its superclass: the elements are the keys of a {@link LinkedHashTable}.
  *
  * <p>Extended by {@code SequencedLinkedHashSet} only.
  *
@@ -56,7 +56,7 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
         addAll(elements);
     }
 
-    /** Creates a set in place of another one, which nobody has seen. */
+    /** Creates a set that takes over the contents of an unpublished one. */
     TrackedLinkedHashSet(LinkedHashTable<E, Boolean> chain) {
         this.chain = chain;
         chain.owner(this);
@@ -208,7 +208,7 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
         return new TrackedLinkedHashSet<>(this);
     }
 
-    /** In a stream it is a {@link LinkedHashSet}. */
+    /** Serializes a plain {@link LinkedHashSet} instead. */
     final Object writeReplace() {
         if (WrappedObjects.isAsked()) {
             return this;

@@ -16,11 +16,10 @@ import java.util.Spliterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link LinkedList} that logs its changes. The superclass gives access to its elements by index or at
- * the ends only; to take back the removal of an iterator in the middle that way would cost a walk. So
- * the elements are in nodes of its own, and those of the superclass are not used. Each change is one of links
- * between two nodes ({@link LinkedNodes}); parts and bulk operations are {@code AbstractList}'s and
- * {@code List}'s, which work by the iterator.
+ * A {@link LinkedList} that logs its changes. The superclass offers access only by index or at the ends, so undoing an
+ * iterator's removal in the middle would take a traversal. The elements are therefore held in {@link LinkedNodes}, and
+ * the superclass's nodes are unused. Sublists and bulk operations are inherited from {@code AbstractList} and
+ * {@code List}, which use the iterator.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -353,7 +352,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
         return to;
     }
 
-    /** Tells the keeper of a change, unless the log of a scope has it. */
+    /** Notifies the keeper of a change outside a scope. */
     void told(@Nullable UndoLog log) {
         if (log == null && mark < 0) {
             Keeper.written(this);

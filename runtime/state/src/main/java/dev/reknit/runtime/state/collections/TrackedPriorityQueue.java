@@ -22,13 +22,13 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link PriorityQueue} that logs its changes. The heap of the superclass cannot be reached, and
- * adding back what was polled would give another heap; so this has a heap of its own, with the
- * same steps in the same order ({@link LoggedHeap}), of which each write is logged.
+ * A {@link PriorityQueue} that logs its changes. The superclass's heap is inaccessible, and adding a polled element
+ * back would produce a different heap. So this class has its own {@link LoggedHeap}, which takes the same steps in the
+ * same order, and logs each write.
  *
- * <p>{@code PriorityQueue.spliterator()} is final and shows the superclass's heap. Streams of this
- * class come from its own; woven code calls {@link #spliterator(PriorityQueue)}. Others that call the
- * method itself find one object there whose class says what is wrong.
+ * <p>{@code PriorityQueue.spliterator()} is final, and reads the superclass's heap. Streams of this class use its own
+ * heap, and woven code calls {@link #spliterator(PriorityQueue)}. Unwoven code that calls the final method gets one
+ * placeholder element, whose class name explains the problem.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -49,7 +49,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
     private final transient Elements elements = new Elements(this);
     private final transient LoggedHeap<E> heap;
 
-    /** Stands in the superclass's heap. */
+    /** The placeholder in the superclass's heap. */
     private static final class SpliteratorOfTrackedPriorityQueueIsFinalUseStream {}
 
     /** Creates an empty queue in natural order. */
@@ -277,7 +277,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
         return plain;
     }
 
-    /** Goes through the heap; what a removal moved from behind to the front comes at the end. */
+    /** Iterates over the heap array. Elements that a removal has moved before the cursor are returned at the end. */
     private final class Cursor implements Iterator<E> {
         private int next;
         private int last = -1;

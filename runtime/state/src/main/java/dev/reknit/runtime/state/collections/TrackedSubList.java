@@ -10,13 +10,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a {@link TrackedArrayList}. The JDK's own does the work; it adds and removes by methods
- * of the list, which log that. What it writes to the list's array itself is logged here.
+ * A sublist of a {@link TrackedArrayList}. It delegates to the JDK's sublist, which adds and removes through the list's
+ * own, logging methods. Operations that write to the list's array directly are logged here.
  */
 final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
     private final TrackedArrayList<E> list;
 
-    /** Where in the list it begins. */
+    /** The index in the list at which this sublist begins. */
     private final int offset;
 
     TrackedSubList(TrackedArrayList<E> list, List<E> under, int offset) {
@@ -100,7 +100,9 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
         }
     }
 
-    /** Saves one by one, after the operator, which may change the list: the JDK writes all the same. */
+    /**
+     * Logs each element after the operator has run: the operator may change the list, and the JDK writes regardless.
+     */
     @Override
     public void replaceAll(UnaryOperator<E> operator) {
         Objects.requireNonNull(operator);

@@ -21,14 +21,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link TreeMap} that logs its changes, also those made by way of its views, iterators and
- * entries. The tree is the superclass's; before a key is touched, the entry that is there for it
- * (found by {@code floorEntry}, which gives the key object itself) or its absence is logged, so a
- * change costs a second search while a scope is open.
+ * A {@link TreeMap} that logs its changes, including those made through its views, iterators and entries. The
+ * superclass holds the tree. Before a key is changed, its entry or its absence is logged. The entry is found with
+ * {@code floorEntry}, which returns the stored key object, so a change within a scope costs a second search.
  *
- * <p>All views are wrapped views of the superclass. Those of a part of the map are made from {@link
- * #raw()}, since the ones that the superclass makes of the whole map call its methods, and these
- * are overridden here.
+ * <p>All views wrap views of the superclass. Views that derive further views are based on {@link #raw()}, since the
+ * superclass's views of the whole map call the methods that are overridden here.
  *
  * @param <K> keys
  * @param <V> values
@@ -79,7 +77,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         }
     }
 
-    // ---- what undoing needs
+    // ---- support for rollback
 
     /** The entry for a key, with the key that is in the tree; null if there is none. */
     Map.@Nullable Entry<K, V> stored(K key) {
@@ -91,7 +89,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         return super.descendingMap().descendingMap();
     }
 
-    /** Puts back all entries of a map that had to be emptied. */
+    /** Restores all entries of a map that was cleared. */
     void refill(TreeMap<K, V> entries) {
         super.putAll(entries);
     }
@@ -169,8 +167,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         Objects.requireNonNull(function);
         UndoLog log = UndoLog.current();
         V present = isEmpty() ? null : super.get(key);
-        if (log != null
-                || present == null) { // Hashes in the journals of released versions have it of present keys, too.
+        if (log != null || present == null) { // Released journals hash an entry for present keys, too.
             contents.putting(key, log);
         }
         if (present != null) {
@@ -232,8 +229,8 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
         Objects.requireNonNull(function);
-        // Not by the superclass: if the function removes the key, the JDK sets the value of whatever
-        // entry took its place in the tree, before it notices.
+        // The superclass is not used: if the function removes the key, the JDK sets the value of whichever entry has
+        // taken its place in the tree, before it detects the modification.
         Iterator<K> witness = super.navigableKeySet().iterator();
         for (Map.Entry<K, V> each : entrySet()) {
             each.setValue(function.apply(each.getKey(), each.getValue()));
@@ -430,7 +427,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         return new TrackedTreeMap<>((SortedMap<K, V>) this);
     }
 
-    /** In a stream it is a {@link TreeMap}. */
+    /** Serializes a plain {@link TreeMap} instead. */
     private Object writeReplace() {
         if (WrappedObjects.isAsked()) {
             return this;

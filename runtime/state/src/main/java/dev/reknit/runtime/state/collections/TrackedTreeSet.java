@@ -17,9 +17,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link TreeSet} that logs its changes, also those made by way of its views and iterators. As in
- * {@link TrackedTreeMap}, the tree is the superclass's, and what is there for an element, found by {@code
- * floor}, is logged before it is touched.
+ * A {@link TreeSet} that logs its changes, including those made through its views and iterators. As in
+ * {@link TrackedTreeMap}, the superclass holds the tree. Before an element is changed, the stored object, found with
+ * {@code floor}, or its absence is logged.
  *
  * @param <E> elements
  * @hidden Linkage for woven code; not part of the API.
@@ -283,7 +283,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
         return new TrackedTreeSet<>((SortedSet<E>) this);
     }
 
-    /** In a stream it is a {@link TreeSet}. */
+    /** Serializes a plain {@link TreeSet} instead. */
     private Object writeReplace() {
         if (WrappedObjects.isAsked()) {
             return this;
@@ -291,7 +291,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
         return new TreeSet<>((SortedSet<E>) raw());
     }
 
-    // ---- taking back, by the set's own methods, which do not log meanwhile
+    // ---- rollback, through the set's own methods, which do not log during a rollback
 
     private abstract static class SetUndo extends CollectionUndo {
         @SuppressWarnings("unchecked")
@@ -327,7 +327,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
             long size = log.takeNumber();
             Object element = log.takeReference();
             TrackedTreeSet<@Nullable Object> set = set(log);
-            // The element may be one that the order refused, which was not put in then.
+            // If the comparator rejected the element, it was never added.
             if (set.size() > size) {
                 set.remove(element);
             }

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link TrackedTreeMap} logs, and how it is taken back: by the map's own methods, which do not log
- * meanwhile.
+ * The undo entries of a {@link TrackedTreeMap}. They are undone through the map's own methods, which do not log during
+ * a rollback.
  */
 @SuppressWarnings("NullAway") // null may be a key and a value
 abstract class TreeMapUndo extends CollectionUndo {
@@ -17,7 +17,7 @@ abstract class TreeMapUndo extends CollectionUndo {
     private static final Undo ABSENT = new Absent();
     private static final Undo CLEARED = new Cleared();
 
-    /** What a map asks before it changes. */
+    /** Creates the object through which a map logs its keys. */
     static <K> OrderedContents<K> contents(TrackedTreeMap<K, ?> map) {
         return new OrderedContents<>(map) {
             @Override
@@ -37,7 +37,7 @@ abstract class TreeMapUndo extends CollectionUndo {
         };
     }
 
-    /** Logs what is there for a key: an entry, or nothing. */
+    /** Logs a key's entry, or its absence. */
     private static <K> void save(TrackedTreeMap<K, ?> map, K key, Map.@Nullable Entry<K, ?> stored, UndoLog log) {
         if (stored == null) {
             log.begin(2, 1);
@@ -92,7 +92,7 @@ abstract class TreeMapUndo extends CollectionUndo {
             long size = log.takeNumber();
             Object key = log.takeReference();
             TrackedTreeMap<@Nullable Object, @Nullable Object> map = map(log);
-            // The key may be one that the order refused, which was not put in then.
+            // If the comparator rejected the key, it was never added.
             if (map.size() > size) {
                 map.remove(key);
             }

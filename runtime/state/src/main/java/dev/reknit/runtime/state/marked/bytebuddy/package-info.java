@@ -1,6 +1,6 @@
 /**
- * What classes whose objects bear a mark have as their interface, so that Spring takes no notice of it. Start reading at {@link
- * dev.reknit.runtime.state.marked.bytebuddy.MockAccess}.
+ * Holds the interface of marked classes, under a name that Spring's proxy selection ignores. Start reading at
+ * {@link dev.reknit.runtime.state.marked.bytebuddy.MockAccess}.
  */
 @NullMarked
 package dev.reknit.runtime.state.marked.bytebuddy;

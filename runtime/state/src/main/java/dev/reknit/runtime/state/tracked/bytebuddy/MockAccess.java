@@ -6,12 +6,13 @@ import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Tracked} that woven classes name as their interface. Spring chooses a proxy by the interfaces of a class: one with methods makes
- * it a proxy that is not of the class any more. It passes over interfaces of tools, which it knows by the end of their names
- * ({@code ProxyProcessorSupport.isInternalLanguageInterface}); so this one has such a name.
+ * The subtype of {@link Tracked} that woven classes declare as their interface. If a class implements an interface with
+ * methods, Spring creates an interface proxy, which is no longer an instance of the class. Spring ignores the
+ * interfaces of bytecode tools, which it recognizes by the suffix of their names
+ * ({@code ProxyProcessorSupport.isInternalLanguageInterface}); so this interface has such a name.
  *
- * <p>Woven classes override each method with a synthetic one, which compilers ignore. Without these defaults, a subclass
- * of an abstract woven class would not compile.
+ * <p>Woven classes override each method with a synthetic one, which compilers ignore. Without these defaults, a
+ * subclass of an abstract woven class would not compile.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

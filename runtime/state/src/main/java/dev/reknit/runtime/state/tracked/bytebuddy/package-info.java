@@ -1,6 +1,6 @@
 /**
- * What classes whose objects log their own changes have as their interface, so that Spring takes no notice of it. Start reading at {@link
- * dev.reknit.runtime.state.tracked.bytebuddy.MockAccess}.
+ * Holds the interface of tracked classes, under a name that Spring's proxy selection ignores. Start reading at
+ * {@link dev.reknit.runtime.state.tracked.bytebuddy.MockAccess}.
  */
 @NullMarked
 package dev.reknit.runtime.state.tracked.bytebuddy;
