@@ -55,7 +55,7 @@ class ReferenceTest {
         known.addAll(strings("runtime.config.Key.OF_PROCESS"));
         assertThat(properties.section("Process").names()).hasSameElementsAs(known);
         assertThat(List.<Object>copyOf(properties.section("Databases").names()))
-                .containsOnly(constant("jdbc.JdbcSettings.CREATE"), constant("jdbc.JdbcSettings.TIMEOUT"));
+                .containsOnly(constant("jdbc.sql.JdbcSettings.CREATE"), constant("jdbc.sql.JdbcSettings.TIMEOUT"));
     }
 
     @Test
