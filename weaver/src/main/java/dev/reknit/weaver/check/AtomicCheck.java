@@ -12,7 +12,7 @@ final class AtomicCheck implements Check {
     static final String ANNOTATION = "Ldev/reknit/Atomic;";
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
 
-    /** Has databases take part. */
+    /** The class through which a database joins a transaction. */
     private static final String JOINS = "dev/reknit/jdbc/AtomicDataSource";
 
     @Override
@@ -60,7 +60,7 @@ final class AtomicCheck implements Check {
         }
     }
 
-    /** Other threads do not take part, and databases only if they are told to. */
+    /** Warns of work outside the transaction: other threads, and databases that are not enlisted. */
     private static void warnOfOutside(Subject subject, Problems problems) {
         Set<String> databases = new TreeSet<>();
         Set<String> threads = OtherThreads.calls(subject);

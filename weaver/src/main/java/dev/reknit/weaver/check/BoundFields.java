@@ -17,12 +17,13 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recovery puts the saved object into a field that is not final. What a constructor has bound to the one that was there, such as a listener {@code
- * history::add} or a view in a transient field, goes on with that, and nothing of it is saved. Follows the values of such fields over the stack, along
- * straight lines.
+ * Warns of a constructor that retains the initial value of a non-final state field, as in a listener
+ * {@code history::add} or a view in a transient field. Recovery replaces that value with the saved object, so the
+ * listener or view keeps using an object that is no longer saved. The check follows values on the operand stack, in
+ * straight-line code.
  */
 final class BoundFields extends MethodVisitor {
-    /** Methods whose result stands for their object, or for their argument. */
+    /** Methods that return their receiver or argument, or a view of it. */
     private static final Pattern VIEWS = Pattern.compile(
             "requireNonNull|keySet|values|entrySet|(sub|head|tail|descending)[A-Z].*|(unmodifiable|synchronized)[A-Z].*");
 
@@ -30,7 +31,7 @@ final class BoundFields extends MethodVisitor {
     private static final Pattern KEEP_FUNCTIONS = Pattern.compile(
             "(add|put|offer|set|on|register|subscribe|listen|schedule|submit|execute|then|when|gauge)([A-Z].*)?");
 
-    /** Methods that keep any object that they get. */
+    /** Methods that retain any argument. */
     private static final Pattern KEEP_OBJECTS = Pattern.compile("(register|subscribe|watch|monitor|gauge)([A-Z].*)?");
 
     private static final Pattern CONTAINERS = Pattern.compile(
@@ -42,7 +43,7 @@ final class BoundFields extends MethodVisitor {
     private final Set<String> bound;
     private final List<Value> stack = new ArrayList<>();
 
-    /** What leads to the object in a field; the name is empty for all else. */
+    /** A stack value, with the name of the field whose object it refers to; the name is empty for other values. */
     private record Value(String field, boolean isFunction) {
         boolean leads() {
             return !field.isEmpty();
@@ -75,7 +76,7 @@ final class BoundFields extends MethodVisitor {
         return stack.isEmpty() ? OTHER : stack.remove(stack.size() - 1);
     }
 
-    /** Takes the arguments of a call; gives one of them that leads to a field, if any does. */
+    /** Pops the arguments of a call, and returns one that refers to a field's object, if there is one. */
     private Value popArguments(String descriptor) {
         Value found = OTHER;
         for (int i = Type.getArgumentCount(descriptor); i > 0; i--) {

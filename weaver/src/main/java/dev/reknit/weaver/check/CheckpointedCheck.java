@@ -95,7 +95,10 @@ final class CheckpointedCheck implements Check {
         }
     }
 
-    /** What one method writes down and another does not cannot be done again in the order in which it was done. */
+    /**
+     * Warns of an unjournaled method that writes state in a class with journaled methods: its changes have no record of
+     * their own.
+     */
     private static void checkJournal(Subject subject, MethodModel method, Problems problems) {
         if (method.annotation(JournaledCheck.ANNOTATION).isPresent()
                 || method.annotation(AtomicCheck.ANNOTATION).isPresent()

@@ -17,8 +17,8 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns of constants in a durable state that can be changed. Of an enum, and of a class whose fields are all final, only the name of the constant is saved; of
- * other classes only what it holds, so that it comes back as a copy.
+ * Warns of mutable constants in a durable state. For an enum, or a class whose fields are all final, only the name of
+ * the constant is saved. For other classes only the contents are saved, so the constant is recovered as a copy.
  */
 final class Constants {
     private static final Pattern MADE_TO_CHANGE = Pattern.compile(
@@ -88,7 +88,9 @@ final class Constants {
         return !changing.isEmpty();
     }
 
-    /** Finds the fields that are written later, and those that get a new collection or the like. */
+    /**
+     * Finds the fields that are written after construction, or initialized with a mutable collection or similar object.
+     */
     private final class Writes extends MethodVisitor {
         private final boolean initializes;
         private @Nullable String justMade;

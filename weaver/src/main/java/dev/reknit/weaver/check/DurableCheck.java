@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** The rules of {@link dev.reknit.Checkpointed} on a class, but for those about what its objects are made of. */
+/** The rules of {@link dev.reknit.Checkpointed} on a class, except those about the types in its state. */
 final class DurableCheck {
     private static final String ANNOTATION = "Ldev/reknit/Checkpointed;";
 
@@ -50,7 +50,10 @@ final class DurableCheck {
         TransientFields.check(at, state, problems);
     }
 
-    /** An object has its saved state at the end of the first constructor; what others do after that is done to it. */
+    /**
+     * State is recovered at the end of the innermost constructor, so a delegating constructor's writes would overwrite
+     * it.
+     */
     private void checkConstructors() {
         for (MethodModel each : at.type().methods()) {
             boolean callsAnother = each.name().equals("<init>")
@@ -91,7 +94,7 @@ final class DurableCheck {
         }
     }
 
-    /** Two classes of the state under one name in the store. */
+    /** Rejects two classes of the state that would have the same name in the store. */
     private void checkFormerNames(StateTypes state) {
         Map<String, String> owners = new HashMap<>();
         Set<String> names = new TreeSet<>(state.declared());

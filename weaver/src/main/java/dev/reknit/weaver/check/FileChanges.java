@@ -5,18 +5,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Refuses an atomic method that changes files, since these cannot take part. Where a call may as well read, that is a warning. */
+/**
+ * Rejects an atomic method that changes files, since files cannot join a transaction. A call that may only be reading
+ * gets a warning.
+ */
 final class FileChanges {
     private static final String BACKED_UP = "Ldev/reknit/BackedUp;";
 
-    /** What the names of the methods of {@link java.nio.file.Files} begin with that change something. */
+    /** The name prefixes of the methods of {@link java.nio.file.Files} that modify files. */
     private static final List<String> OF_FILES =
             List.of("write", "create", "delete", "move", "copy", "newOutputStream", "newBufferedWriter", "set");
 
     private static final Set<String> OF_FILE = Set.of("delete", "renameTo", "mkdir", "mkdirs", "createNewFile");
     private static final Set<String> WRITERS = Set.of("java/io/FileOutputStream", "java/io/FileWriter");
 
-    /** They open a file if they are given one, or its name. */
+    /** Classes that open a file if they are constructed with a file or its name. */
     private static final Set<String> PRINTERS = Set.of("java/io/PrintWriter", "java/io/PrintStream");
 
     private static final Set<String> BY_POSITION = Set.of("java/io/RandomAccessFile", "java/nio/channels/FileChannel");

@@ -50,7 +50,7 @@ final class FormerNamesCheck implements Check {
         }
     }
 
-    /** Those of a class. */
+    /** Returns the former names of a class. */
     static List<String> of(ClassModel type) {
         return of(type.annotations());
     }

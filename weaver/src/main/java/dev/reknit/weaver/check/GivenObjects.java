@@ -8,8 +8,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * What the constructor of a durable object is given may be a service, or be used by others as well. If it is state, recovery sets it back to what was
- * saved, or puts a copy in its place.
+ * Warns of a constructor argument that a durable object keeps as state. The argument may be a service, or shared with
+ * other objects, yet recovery overwrites it with the saved contents, or replaces it with a copy.
  */
 final class GivenObjects {
     private static final String KEY = "Ldev/reknit/Key;";
@@ -51,7 +51,7 @@ final class GivenObjects {
         return false;
     }
 
-    /** Not of the platform, no value, and not durable by itself. */
+    /** Returns whether a type is a mutable class outside the JDK that is not durable itself. */
     static boolean mayChange(Subject at, Type type, boolean isHeldForEver) {
         if (type.getSort() != Type.OBJECT || type.getInternalName().startsWith("java/")) {
             return false;

@@ -12,9 +12,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Warns of a journaled method that may go through a hash table whose order is another in the next process. No data flow is followed: the method
- * iterates, it uses a set or map whose keys have no hash of their own, and a constructor makes a hash table. Fields that only get new
- * collections of other kinds do not count.
+ * Warns of a journaled method that may iterate over a hash table whose order differs between processes. The check
+ * follows no data flow. It applies if the method iterates, it uses a set or map whose keys do not override
+ * {@code hashCode}, and a constructor creates a hash table. Fields that are only assigned new ordered collections are
+ * ignored.
  */
 final class HashOrder {
     private static final Set<String> TABLES = Set.of("java/util/HashMap", "java/util/HashSet");

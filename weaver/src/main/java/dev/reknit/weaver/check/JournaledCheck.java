@@ -54,7 +54,7 @@ final class JournaledCheck implements Check {
         checkAlone(subject, method, problems);
     }
 
-    /** Its own annotation may say what is restored, which is beyond choice here. */
+    /** Rejects {@code @Checkpointed} on the method: a journaled call is rolled back for every exception. */
     private static void checkRestoring(Subject subject, MethodModel method, Problems problems) {
         if (method.annotation(CHECKPOINTED).isPresent()) {
             problems.error(
@@ -82,7 +82,7 @@ final class JournaledCheck implements Check {
         }
     }
 
-    /** Told of the later one of a class, and of the one below. */
+    /** Rejects a duplicate journal name. It is reported on the later method of a class, or on the subclass's method. */
     private static void checkAlone(Subject subject, MethodModel method, Problems problems) {
         String entry = entry(method, subject.annotation());
         for (ClassModel type : subject.hierarchy().classes()) {

@@ -7,7 +7,7 @@ import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
-/** The rules of {@link dev.reknit.Key} on a field; on a parameter there are none but those of the annotation beside it. */
+/** The rules of {@link dev.reknit.Key} on a field. On a parameter, only the rules of the policy that uses it apply. */
 final class KeyCheck implements Check {
     private static final String KINDS = "String, UUID, whole numbers, char, enums";
     private static final Set<String> CLASSES = Set.of(
@@ -61,7 +61,7 @@ final class KeyCheck implements Check {
         };
     }
 
-    /** Told of the later one of a class, and of the one below. */
+    /** Rejects a second key. It is reported on the later field of a class, or on the subclass's field. */
     private static void checkAlone(Subject subject, FieldModel field, Problems problems) {
         for (ClassModel type : subject.hierarchy().classes()) {
             for (FieldModel each : type.fields()) {

@@ -2,14 +2,16 @@ package dev.reknit.weaver.check;
 
 import java.util.Set;
 
-/** Types of the platform that lambdas are of; these cannot be saved, as objects of classes can that implement the types. */
+/**
+ * The JDK's functional interfaces. A lambda of such a type cannot be saved, although an instance of a named class can.
+ */
 final class Lambdas {
     private static final String FUNCTIONS = "java/util/function/";
     private static final Set<String> TASKS = Set.of("java/lang/Runnable", "java/util/concurrent/Callable");
 
     private Lambdas() {}
 
-    /** Whether it is code to be run, and nothing else. */
+    /** Returns whether a type represents only code to run. */
     static boolean isTask(String name) {
         return TASKS.contains(name) || name.startsWith(FUNCTIONS);
     }

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Types of which objects are no data: the runtime takes them for no part of the state when it restores that, and no store can have them. */
+/** The types whose instances are not data: rollback does not treat them as state, and no store can hold them. */
 final class NoData {
     private static final String WHY = "which is not data";
 
@@ -30,7 +30,7 @@ final class NoData {
             "org/apache/commons/logging/Log",
             "org/jboss/logging/Logger");
 
-    /** Interfaces whose objects can be restored in memory if a class of the application implements them, and never be saved as such. */
+    /** Interfaces that can be rolled back in memory if an application class implements them, but cannot be saved. */
     private static final Map<String, String> INTERFACES = Map.of(
             "java/util/Iterator", "which has a position that cannot be set",
             "java/util/Enumeration", "which has a position that cannot be set",
@@ -42,7 +42,7 @@ final class NoData {
 
     private NoData() {}
 
-    /** Why objects of a type are none, to follow "it is a X, "; null if they may be data. */
+    /** Returns why a type is not data, worded to follow "it is a X, "; null if it may be data. */
     static @Nullable String why(String name) {
         for (String each : BEGINNINGS) {
             if (name.startsWith(each)) {
@@ -52,7 +52,7 @@ final class NoData {
         return NAMES.contains(name) ? WHY : INTERFACES.get(name);
     }
 
-    /** The same of a type of the platform below one. */
+    /** Returns that reason for the JDK's subtypes of an interface, or null. */
     static @Nullable String whyOfSubtypes(String name) {
         return INTERFACES.get(name);
     }

@@ -3,14 +3,14 @@ package dev.reknit.weaver.check;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Where a method hands work to other threads. */
+/** Finds the calls by which a method hands work to other threads. */
 final class OtherThreads {
     private static final Set<String> OF_STAGES = Set.of("runAsync", "supplyAsync");
     private static final Set<String> OF_EXECUTORS = Set.of("execute", "submit", "invokeAll", "invokeAny");
 
     private OtherThreads() {}
 
-    /** The calls by which the method of a subject does, in words. */
+    /** Returns a description of each such call in the subject's method. */
     static Set<String> calls(Subject subject) {
         Set<String> calls = new TreeSet<>();
         Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> {
@@ -21,7 +21,7 @@ final class OtherThreads {
         return calls;
     }
 
-    /** Whether a method of the platform has other threads do something. */
+    /** Returns whether a JDK method runs work on other threads. */
     static boolean isForOthers(String owner, String name) {
         return name.equals("parallelStream")
                 || (owner.startsWith("java/util/stream/") && name.equals("parallel"))

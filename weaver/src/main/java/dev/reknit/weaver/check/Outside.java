@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Where a method leads out of the program, as far as its calls of the platform tell. */
+/** Finds the external resources that a method uses, judging by its calls into the JDK. */
 final class Outside {
-    /** What the names of classes of the platform begin with that lead out of the program, and where to. */
+    /** The name prefixes of JDK classes that use an external resource, with a description of it. */
     private static final Map<String, String> PLACES = Map.of(
             "java/nio/file/Files", "files",
             "java/io/File", "files",
@@ -28,7 +28,7 @@ final class Outside {
             "java/sql/Timestamp",
             "java/sql/JDBCType");
 
-    /** What a {@code File} does with its name alone. */
+    /** The methods of {@code File} that use only the path, not the file system. */
     private static final Set<String> OF_NAME = Set.of(
             "<init>", "getName", "getPath", "getParent", "getParentFile", "toPath", "toString", "equals", "hashCode");
 

@@ -31,7 +31,7 @@ final class RedundantClass {
             "probe",
             "failBack");
 
-    /** How the annotations end by which containers fill fields. */
+    /** The name suffixes of the annotations by which containers inject fields. */
     private static final List<String> INJECTED = List.of("/Inject;", "/Autowired;", "/Resource;", "/annotation/Value;");
 
     private final Subject at;

@@ -56,7 +56,10 @@ public final class ReplayCheck {
         return method.annotation(JournaledCheck.ANNOTATION).isPresent();
     }
 
-    /** Side effects happen again during recovery, and answers may be others. For replicated objects that is an error. */
+    /**
+     * Warns that recovery repeats side effects, and may get different answers. For replicated objects, that is an
+     * error.
+     */
     private static void warnOfOutside(Subject subject, Problems problems) {
         for (String each : Outside.places(subject)) {
             problems.warning(
@@ -90,7 +93,7 @@ public final class ReplayCheck {
                 && !isDurable(subject, field);
     }
 
-    /** {@link Surroundings} tells of those. */
+    /** Returns whether a field refers to another durable object, which {@link Surroundings} reports. */
     private static boolean isDurable(Subject subject, FieldModel field) {
         Type type = Type.getType(field.descriptor());
         ClassModel found = type.getSort() == Type.OBJECT
@@ -111,7 +114,7 @@ public final class ReplayCheck {
                 || type.equals("Ljava/time/InstantSource;");
     }
 
-    /** A mistake is certain where there is a source that is recorded, and as good. */
+    /** Reports unrecorded inputs: as an error if an equivalent recorded source exists, otherwise as a warning. */
     private static void checkSources(Subject subject, MethodModel method, Problems problems) {
         for (String each : method.unrecorded()) {
             if (each.startsWith("ThreadLocalRandom")) {

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** The rules of {@link dev.reknit.Replicated}: journaled methods run on every machine, and what others change is on one only. */
+/**
+ * The rules of {@link dev.reknit.Replicated}. Journaled methods run on every member; changes by other methods would
+ * reach only one.
+ */
 final class ReplicatedCheck implements Check {
     static final String ANNOTATION = "Ldev/reknit/Replicated;";
 
@@ -23,7 +26,7 @@ final class ReplicatedCheck implements Check {
     public void check(Subject subject, Problems problems) {
         ClassModel type = subject.type();
         if (subject.method() != null) {
-            return; // It is told of the class, with all methods.
+            return; // The check of the class covers all its methods.
         }
         if (!DurableCheck.isDurable(subject)) {
             problems.error(

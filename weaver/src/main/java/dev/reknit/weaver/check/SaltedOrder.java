@@ -14,8 +14,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns of a journaled method that goes through a {@code Set.of} or {@code Map.of}, whose order each JVM draws anew. Such a collection is followed from
- * where it is made, or read from a field that got it directly, to the next call on a set or map: that is taken to be a call on it.
+ * Warns of a journaled method that iterates over a {@code Set.of} or {@code Map.of}, whose order is randomized in each
+ * JVM. The check follows such a collection from its creation, or from a field that was assigned one directly, to the
+ * next call on a set or map, and assumes that the collection is the receiver of that call.
  */
 final class SaltedOrder {
     private static final Set<String> TYPES = Set.of("java/util/Set", "java/util/Map", "java/util/Collection");
@@ -68,9 +69,9 @@ final class SaltedOrder {
         });
     }
 
-    /** Finds those that are gone through, or copied into a list. */
+    /** Finds such collections that are iterated, or copied into a list. */
     private final class Iterations extends MethodVisitor {
-        /** What the one is called that the next call may be on; null if there is none. */
+        /** The name of the collection that may be the receiver of the next call, or null. */
         private @Nullable String followed;
 
         Iterations() {

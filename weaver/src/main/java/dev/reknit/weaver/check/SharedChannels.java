@@ -10,8 +10,8 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds channels that a method shares with others by a field. Whoever is interrupted while using one closes it for all ({@link
- * java.nio.channels.InterruptibleChannel}).
+ * Finds channels that a method shares with other threads through a field. Interrupting a thread that uses one closes it
+ * for all ({@link java.nio.channels.InterruptibleChannel}).
  */
 final class SharedChannels {
     private static final String CHANNELS = "Ljava/nio/channels/";

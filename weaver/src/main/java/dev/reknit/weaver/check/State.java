@@ -23,7 +23,7 @@ public final class State {
         return written;
     }
 
-    /** Whether a field is captured with its object. One that Reknit fills is not. */
+    /** Returns whether a field is captured with its object. A {@code @Redundant} field, which Reknit fills, is not. */
     public static boolean has(FieldModel field) {
         return !field.isStatic()
                 && (field.access() & Opcodes.ACC_TRANSIENT) == 0

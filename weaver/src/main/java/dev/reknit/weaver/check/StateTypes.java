@@ -7,26 +7,25 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The classes of an application that an object's state is made of, as far as the declared types of fields tell.
- * Names are internal.
+ * The application classes in an object's state, judging by the declared types of fields. Names are internal names.
  *
- * @param declared the object's class, and those that fields, their type arguments and elements are declared as; an
- *     object may be of a subclass of them
- * @param inherited superclasses of these
- * @param enums the enums among what fields, type arguments and elements are declared as
+ * @param declared the object's class, and the declared types of fields, type arguments and elements; an actual object
+ *     may be of a subclass
+ * @param inherited the superclasses of these
+ * @param enums the enums among the declared types
  */
 public record StateTypes(Set<String> declared, Set<String> inherited, Set<String> enums) {
-    /** A class and its subclasses, or one that others extend. */
+    /** Creates an instance from the names of declared types and of superclasses. */
     public static StateTypes ofNames(Set<String> declared, Set<String> inherited) {
         return new StateTypes(declared, inherited, Set.of());
     }
 
-    /** Those of a class's objects. */
+    /** Returns the types in the state of a class. */
     public static StateTypes of(ClassModel type, ClassIndex index) {
         return of(type, List.of(), index);
     }
 
-    /** Those of a class's objects and of the arguments of some methods. */
+    /** Returns the types in the state of a class, and in the arguments of the given methods. */
     public static StateTypes of(ClassModel type, List<MethodModel> arguments, ClassIndex index) {
         StateWalk walk = StateWalk.captured(new Types(index));
         walk.object(type);

@@ -26,10 +26,9 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for what cannot be captured, along the declared types of fields: breadth first, so that the
- * shortest path to a class is the one that is told. Each use of a class is looked into once, so cycles end; a
- * multitude of uses is left at a number. An object may hold something worse than its field's type says; that is
- * found at run time.
+ * Searches the declared types of fields for state that cannot be captured. The search is breadth-first, so that the
+ * shortest path to a class is reported. Each use of a class is inspected once, so cycles end, and the number of uses is
+ * bounded. An actual value may be less capturable than its field's type; that is detected at run time.
  */
 final class StateWalk {
     private static final int MOST_USES = 10_000;
@@ -50,12 +49,12 @@ final class StateWalk {
     private @Nullable Application application;
 
     /**
-     * Something that cannot be captured, or saved, as a sentence.
+     * State that cannot be captured or saved, described in a sentence.
      *
-     * @param certain whether no object of the type can be; otherwise most objects that are of it
+     * @param certain whether that holds for every instance of the type, rather than for most
      */
     record Obstacle(String message, boolean certain) {
-        /** Tells of it: as an error if it is certain. */
+        /** Reports this obstacle: as an error if it is certain, otherwise as a warning. */
         void tell(Subject at, Problems problems) {
             if (certain) {
                 problems.error(at, message);
@@ -66,13 +65,13 @@ final class StateWalk {
     }
 
     /**
-     * Something to look at.
+     * A type that is still to be inspected.
      *
-     * @param type its type, or a supertype of it
+     * @param type the type, or one of its supertypes
      * @param declared the type as declared
-     * @param mending what to do if it cannot be captured
+     * @param mending the remedy if it cannot be captured
      * @param above whether it is a supertype
-     * @param hidden whether the state may not contain it, so that it is no obstacle: a library keeps it to itself
+     * @param hidden whether it is internal to a library, and may not be part of the state; it is then no obstacle
      */
     private record Step(String path, TypeUse type, String declared, String mending, boolean above, boolean hidden) {
         Step(String path, TypeUse type, String declared, String mending) {
@@ -92,12 +91,12 @@ final class StateWalk {
         }
     }
 
-    /** Looks for what cannot be captured. */
+    /** Creates a search for state that cannot be captured. */
     static StateWalk captured(Types types) {
         return new StateWalk(types, false, false);
     }
 
-    /** Looks for what cannot be written to a store, either. */
+    /** Creates a search for state that cannot be captured, or cannot be written to a store. */
     static StateWalk saved(Types types) {
         return new StateWalk(types, true, false);
     }
@@ -126,16 +125,16 @@ final class StateWalk {
     }
 
     /**
-     * Adds the arguments of a method to what is captured.
+     * Adds the arguments of a method as roots.
      *
-     * @param orElse what to do other than to change a parameter; may be empty
+     * @param orElse a remedy other than changing a parameter; may be empty
      */
     void arguments(MethodModel method, String orElse) {
         List<TypeUse> parameters = Signatures.parameters(method);
         for (int i = 0; i < parameters.size(); i++) {
             TypeUse type = parameters.get(i).bind(Map.of());
             if (saved && type instanceof TypeUse.Named named && Lambdas.isTask(named.name())) {
-                continue; // Refused by the check of @Journaled.
+                continue; // The check of @Journaled rejects it.
             }
             String mending = "; change parameter " + (i + 1) + orElse;
             ahead.add(new Step("argument " + (i + 1), type, type.display(), mending));
@@ -157,7 +156,7 @@ final class StateWalk {
         return enums;
     }
 
-    /** What cannot be captured. */
+    /** Runs the search, and returns the obstacles. */
     List<Obstacle> obstacles() {
         for (Step step = ahead.poll(); step != null; step = ahead.poll()) {
             visit(step);
@@ -232,7 +231,7 @@ final class StateWalk {
                 .orElse(null);
     }
 
-    /** Of a class of the platform that has none of its own, that of a supertype, if all below that are refused. */
+    /** A JDK class without a rule of its own inherits the verdict of a supertype whose subtypes are all rejected. */
     private Verdict verdict(String name) {
         Verdict own = CapturableTypes.verdict(Display.dotted(name));
         if (own.kind() != Kind.UNKNOWN || !isPlatform(name)) {
@@ -284,7 +283,7 @@ final class StateWalk {
                                 && SerialForms.isDefined(each, types.index()));
     }
 
-    /** Tells of it, unless the same field was told of on a shorter path. */
+    /** Records an obstacle, unless the same field was already reported on a shorter path. */
     private void refuse(Step step, String reason) {
         if (!step.hidden() && told.add(step.declared() + step.mending())) {
             obstacles.add(new Obstacle(

@@ -16,8 +16,9 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a journaled method reads, through any class of the application, that may be another when the call is run again: static fields, of which counters,
- * generators and thread locals change though the field is final, system properties, and sources in other classes and in libraries that are not recorded.
+ * Finds the inputs of a journaled method, through any class of the application, that may differ on replay: static
+ * fields (including final counters, generators and thread locals), system properties, and unrecorded sources in other
+ * classes and in libraries.
  */
 final class StaticInputs {
     private static final Set<String> GENERATORS =
@@ -32,7 +33,7 @@ final class StaticInputs {
             "Ljava/util/concurrent/atomic/AtomicInteger;",
             "Ljava/util/concurrent/atomic/AtomicLong;");
 
-    /** What threads keep for themselves only since it cannot be shared. */
+    /** Thread locals that exist only because their value, such as a formatter, is not thread-safe. */
     private static final Pattern TOOLS = Pattern.compile(".*<Ljava/.*(Format|Builder|Buffer|Digest|SecureRandom);>;");
 
     private static final Set<String> OF_PROPERTIES = Set.of(
@@ -60,7 +61,8 @@ final class StaticInputs {
                 }
                 String generator = replicated ? unrecordedGenerator(at, each) : null;
                 if (generator != null) {
-                    if (!method.equals(root) || !generator.startsWith("ThreadLocalRandom")) { // ReplayCheck has that.
+                    if (!method.equals(root)
+                            || !generator.startsWith("ThreadLocalRandom")) { // ReplayCheck reports that case.
                         problems.error(
                                 at,
                                 "draws from " + generator + ", which gives each member of the cluster other numbers;"

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What a journaled method uses that is neither an argument nor the object's state: other durable objects. Goes through the method and
- * what it calls in its own class and nest, lambdas included; {@link StaticInputs} looks further.
+ * Finds the other durable objects that a journaled method uses. It traverses the method and the methods that it calls
+ * in its own class and nest, including lambdas; {@link StaticInputs} searches further.
  */
 final class Surroundings {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
@@ -30,7 +30,7 @@ final class Surroundings {
     private final Set<Use> seen = new HashSet<>();
     private final Map<String, WeaveCode> found = new LinkedHashMap<>();
 
-    /** Is told of calls of the platform's methods. */
+    /** Receives calls of JDK methods. */
     @FunctionalInterface
     interface PlatformCalls {
         void called(String owner, String name, String descriptor);
@@ -46,17 +46,22 @@ final class Surroundings {
         this.fields = fields;
     }
 
-    /** Tells each field that the method of a subject uses, or what it calls in its own class and nest. */
+    /** Enumerates the fields that the subject's method uses, directly or through calls within its class and nest. */
     static void forEachField(Subject subject, Consumer<FieldModel> to) {
         new Surroundings(subject, NOBODY, to).walk();
     }
 
-    /** Tells each method of the platform that the method of a subject calls, or what it calls in its own class and nest. */
+    /**
+     * Enumerates the JDK methods that the subject's method calls, directly or through calls within its class and nest.
+     */
     static void forEachCallOfPlatform(Subject subject, PlatformCalls to) {
         new Surroundings(subject, to, field -> {}).walk();
     }
 
-    /** The method of a subject, and what it calls in its own class and nest: names with descriptors, by their classes. */
+    /**
+     * Returns the subject's method and those that it calls within its class and nest, as names with descriptors, by
+     * class.
+     */
     static Map<String, Set<String>> methods(Subject subject) {
         Surroundings of = new Surroundings(subject, NOBODY, field -> {});
         of.walk();
@@ -66,7 +71,7 @@ final class Surroundings {
         return methods;
     }
 
-    /** Warns of what the journaled method of a subject uses. */
+    /** Warns of the other durable objects that the subject's journaled method uses. */
     static void check(Subject subject, Problems problems) {
         Surroundings of = new Surroundings(subject, NOBODY, field -> {});
         of.walk();

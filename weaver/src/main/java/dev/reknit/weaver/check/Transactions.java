@@ -14,9 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the annotation by which a container begins a transaction around a method: on the method, on one that it overrides, or
- * on a class or interface; itself, or carried by another. Such a transaction surrounds all attempts and belongs to the
- * caller's thread.
+ * Finds the annotation by which a container begins a transaction around a method: on the method, on one that it
+ * overrides, or on a class or interface; itself, or carried by another. Such a transaction surrounds all attempts and
+ * belongs to the caller's thread.
  */
 final class Transactions {
     private static final Set<String> BEGIN = Set.of(
@@ -30,7 +30,7 @@ final class Transactions {
     /** A released class of the Spring Boot starter, so that every version of the starter has it. */
     private static final String STARTER = "dev/reknit/spring/ReknitAutoConfiguration";
 
-    /** What makes them run without one. */
+    /** The propagation values that run a method without a transaction. */
     private static final Set<String> NONE = Set.of("NOT_SUPPORTED", "NEVER");
 
     private final ClassIndex index;
@@ -69,7 +69,7 @@ final class Transactions {
         return around(subject).filter(any -> subject.index().find(STARTER).isEmpty());
     }
 
-    /** Warns of a policy that has something called again within the transaction of the attempt that failed. */
+    /** Warns of a policy that repeats a call within the transaction of the failed attempt. */
     static void warnOfOneForAll(Subject subject, Problems problems) {
         aroundAllAttempts(subject)
                 .ifPresent(transactional -> problems.warning(

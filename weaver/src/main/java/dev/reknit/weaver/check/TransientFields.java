@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
-/** Warns of transient fields in a durable state that a constructor sets: objects come back from a checkpoint without running one. */
+/**
+ * Warns of transient fields in a durable state that a constructor sets: objects come back from a checkpoint without
+ * running one.
+ */
 final class TransientFields {
     static final String AFTER_RECOVERY = "Ldev/reknit/AfterRecovery;";
     private static final String FOR_RECOVERY = "(" + Type.getDescriptor(StateReader.class) + ")V";
@@ -47,7 +50,10 @@ final class TransientFields {
         }
     }
 
-    /** Those that constructors write, unless recovery runs their initializers or a method that may set them. */
+    /**
+     * Returns the transient fields that constructors set, unless recovery runs their initializers or a method that may
+     * set them.
+     */
     private static Set<String> unset(Subject part) {
         CodeUses code = new CodeUses(part.index());
         Predicate<String> isLibrary = CallGraph.ofLibraries(part.type());
@@ -80,13 +86,16 @@ final class TransientFields {
         return unset;
     }
 
-    /** Not those that weaving has added. */
+    /** Returns whether a field is a transient instance field that weaving has not added. */
     static boolean isTransient(FieldModel field) {
         return !field.isStatic()
                 && (field.access() & (Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC)) == Opcodes.ACC_TRANSIENT;
     }
 
-    /** What only final fields of the durable object refer to is filled, and keeps what it has besides. */
+    /**
+     * Returns whether recovery creates instances of a class. An object that only final fields of the durable object
+     * refer to is filled instead, and keeps its transient fields.
+     */
     private static boolean isMadeAnew(ClassModel part, ClassModel durable, List<ClassModel> types) {
         String descriptor = "L" + part.name() + ";";
         Predicate<FieldModel> isFilled =

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the transient fields of a durable object that only replay would restore: journaled methods add to their
- * collections, and nothing rebuilds them. A field that one method both tests and fills is a cache, which rebuilds itself.
+ * collections, and nothing rebuilds them. A field that one method both tests and fills is a cache, which rebuilds
+ * itself.
  */
 final class TransientFills {
     private static final Set<String> ADDING = Set.of(
@@ -83,7 +84,10 @@ final class TransientFills {
         return filled;
     }
 
-    /** Takes the field of a type that was loaded last for the receiver of the next call on that type. */
+    /**
+     * Scans one method. It assumes that the receiver of a call is the most recently loaded field of the receiver's
+     * type.
+     */
     private final class Body extends MethodVisitor {
         private final boolean journaled;
         private final Deque<Use> loaded = new ArrayDeque<>();

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the initializers of transient fields that can also run for a recovered object, such as {@code new
- * ReentrantLock()}. Every constructor has to run the same one unconditionally, and use the field in no other way. It may
- * consist of constants, utility classes of the JDK, and fields that were initialized like this.
+ * ReentrantLock()}. Every constructor has to run the same one unconditionally, and use the field in no other way. It
+ * may consist of constants, utility classes of the JDK, and fields that were initialized like this.
  *
  * <p>A field that the class compares with null stays null, and a boolean that it assigns stays false: that is how code
  * detects that it has to rebuild something.
@@ -56,7 +56,7 @@ public final class TransientInitializers {
         this.index = index;
     }
 
-    /** Returns those of a class that is not woven yet, by field, in the order in which they run. */
+    /** Returns the initializers of an unwoven class, by field, in the order in which they run. */
     public static Map<String, Initializer> of(ClassModel type, ClassIndex index) {
         for (FieldModel each : type.fields()) {
             if (TransientFields.isTransient(each)) {
