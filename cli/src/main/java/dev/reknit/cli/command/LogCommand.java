@@ -77,7 +77,7 @@ public final class LogCommand implements Callable<Integer> {
                     : selection.last(last, each -> read(holdings, each, any -> {}));
             LogText text = new LogText(out, store.durable());
             LogReader reader = new LogReader(
-                    store, holdings, shown, json ? event -> out.println(Json.of(LogJson.of(event))) : text::print);
+                    holdings, shown, json ? event -> out.println(Json.of(LogJson.of(event))) : text::print);
             read(holdings, reader, reader::forgetUnlessLogged);
             if (!json && !text.printedAny()) {
                 out.println("The journal has no matching entries.");

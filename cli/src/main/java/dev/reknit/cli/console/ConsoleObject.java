@@ -14,8 +14,8 @@ import dev.reknit.cli.state.StateLine;
 import dev.reknit.console.Query;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.StoredStates;
-import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import java.io.PrintWriter;
@@ -65,7 +65,6 @@ final class ConsoleObject {
         if (!positions.isEmpty()) {
             LogSelection page = selection(PointInTime.of(older == null ? positions.getFirst() : older + 1), until);
             readJournal(new LogReader(
-                    store,
                     holdings,
                     page,
                     event -> describe(event)
@@ -98,7 +97,8 @@ final class ConsoleObject {
         LogSelection selection = selection(null, until);
         Deque<Long> positions = new ArrayDeque<>();
         readJournal((position, type, data) -> {
-            if (type != RecordType.RUN && selection.has(position, type, data)) {
+            JournalRecord record = JournalRecord.read(position, type, data);
+            if (!(record instanceof JournalRecord.Run) && selection.has(record)) {
                 positions.add(position);
                 if (positions.size() > count) {
                     positions.remove();

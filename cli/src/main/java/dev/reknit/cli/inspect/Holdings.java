@@ -6,18 +6,16 @@ import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.durable.pack.Packs;
-import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
-import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
 import java.io.PrintWriter;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +28,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +51,7 @@ public final class Holdings {
     /** Reads them. Snapshots whose heads are damaged are left out. */
     public static Holdings of(Store store) {
         Holdings holdings = new Holdings(store);
-        StoreIndex index = holdings.index.build(holdings::add, holdings::note);
+        StoreIndex index = holdings.index.build(holdings::add, JournalRecord.reader(holdings::note));
         holdings.packs().names(store).forEach(holdings.names::putIfAbsent);
         holdings.unpacked.addAll(index.files().owners());
         index.log().names((name, key) -> holdings.unpacked.add(new Identity(name, key)));
@@ -74,17 +71,14 @@ public final class Holdings {
         return holdings;
     }
 
-    private void note(long position, int type, ByteBuffer data) {
-        if (type == RecordType.DECLARATION) {
-            Declaration declaration = Declaration.read(data);
-            names.put(
-                    declaration.objectAt(position),
-                    new Identity(declaration.name().intern(), declaration.key()));
-        } else if (type == RecordType.ABORT) {
-            data.getLong();
-            marks.put(data.getLong(), position);
-        } else if (type == RecordType.UNIT) {
-            UnitRecord unit = UnitRecord.read(data);
+    private void note(JournalRecord record) {
+        if (record instanceof JournalRecord.Declared declared) {
+            Declaration declaration = declared.declaration();
+            names.put(declared.object(), new Identity(declaration.name().intern(), declaration.key()));
+        } else if (record instanceof JournalRecord.Abort abort) {
+            marks.put(abort.target(), abort.position());
+        } else if (record instanceof JournalRecord.Unit outcome) {
+            UnitRecord unit = outcome.unit();
             if (unit.kind() == UnitRecord.Kind.PREPARED) {
                 inDoubt.put(unit.id(), unit);
             } else {
@@ -192,7 +186,7 @@ public final class Holdings {
     /** Passes on the records of an object that a pack has, and the log no longer does. */
     public void readCarried(PackedObject object, RecordReader to) {
         boolean isNamed = names.containsKey(object.number());
-        object.read(0, this::note);
+        object.read(0, JournalRecord.reader(this::note));
         names.put(object.number(), object.identity());
         object.read(0, (position, type, data) -> {
             if (position < index.store().first()) {
@@ -255,28 +249,14 @@ public final class Holdings {
         long[] calls = {0};
         if (logged != null && logged.last() > after) {
             store.read(Math.max(store.first(), after + 1), (position, type, data) -> {
-                if (mark(position) == null && called(type, data).anyMatch(each -> each == logged.number())) {
+                if (mark(position) == null
+                        && JournalRecord.read(position, type, data)
+                                .calledObjects()
+                                .anyMatch(each -> each == logged.number())) {
                     calls[0]++;
                 }
             });
         }
         return calls[0];
-    }
-
-    /** Returns the numbers of the objects that a record is a call on. */
-    public static LongStream called(int type, ByteBuffer data) {
-        if (type == RecordType.COMMIT) {
-            CommitRecord commit = CommitRecord.read(data);
-            return commit.isOfCall()
-                    ? commit.sections().stream().mapToLong(CommitRecord.Section::object)
-                    : LongStream.empty();
-        }
-        if (type == RecordType.UNIT) {
-            UnitRecord unit = UnitRecord.read(data);
-            return unit.kind().isKept()
-                    ? unit.parts().stream().mapToLong(UnitRecord.Part::object).distinct()
-                    : LongStream.empty();
-        }
-        return RecordType.isCall(type) ? LongStream.of(data.getLong()) : LongStream.empty();
     }
 }

@@ -11,11 +11,10 @@ import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.Declaration.DeclaredMethod;
 import dev.reknit.runtime.journal.Identities;
-import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.StoredArguments;
 import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
-import dev.reknit.runtime.store.Store;
 import java.lang.constant.MethodTypeDesc;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -58,48 +57,44 @@ public final class LogReader implements RecordReader {
         }
     }
 
-    public LogReader(Store store, Holdings holdings, LogSelection selection, Consumer<LogEvent> events) {
+    public LogReader(Holdings holdings, LogSelection selection, Consumer<LogEvent> events) {
         this.holdings = holdings;
         this.selection = selection;
         this.events = events;
-        this.states = new LogStates(store, holdings, selection::isOfThem);
+        this.states = new LogStates(holdings, selection::isOfThem);
     }
 
     @Override
     public void read(long position, int type, ByteBuffer data) {
-        boolean isShown = selection.has(position, type, data);
-        if (type == RecordType.DECLARATION) {
-            declared(position, data);
-        } else if (type == RecordType.RUN) {
-            LogEvent event = run(position, data);
-            if (isShown) {
-                events.accept(event);
-            }
-        } else if (type == RecordType.CHECKPOINT) {
-            states.readPart(position, data);
-        } else if (type == RecordType.COMMIT) {
-            commit(position, CommitRecord.read(data), isShown);
-        } else if (type == RecordType.UNIT) {
-            unit(position, UnitRecord.read(data), isShown);
-        } else if (isShown && type == RecordType.OBJECTS) {
-            selection.removed(data).forEach(each -> events.accept(new LogEvent.Removal(position, each)));
+        JournalRecord record = JournalRecord.read(position, type, data);
+        boolean isShown = selection.has(record);
+        if (record instanceof JournalRecord.Declared declaration) {
+            declared(declaration);
+        } else if (record instanceof JournalRecord.Run run) {
+            run(run, isShown);
+        } else if (record instanceof JournalRecord.CheckpointPart part) {
+            states.readPart(part);
+        } else if (record instanceof JournalRecord.Commit redo) {
+            commit(position, redo.commit(), isShown);
+        } else if (record instanceof JournalRecord.Unit outcome) {
+            unit(position, outcome.unit(), isShown);
+        } else if (isShown && record instanceof JournalRecord.Call call) {
+            events.accept(call(call));
+        } else if (isShown && record instanceof JournalRecord.Abort abort) {
+            events.accept(new LogEvent.Abort(position, holdings.named(abort.object()), abort.target()));
         } else if (isShown) {
-            long number = data.getLong();
-            events.accept(
-                    RecordType.isCall(type)
-                            ? call(position, type, number, data)
-                            : new LogEvent.Abort(position, holdings.named(number), data.getLong()));
+            selection.removed(record).forEach(each -> events.accept(new LogEvent.Removal(position, each)));
         }
     }
 
-    private void declared(long position, ByteBuffer data) {
-        Declaration declaration = Declaration.read(data);
-        long number = declaration.objectAt(position);
+    private void declared(JournalRecord.Declared record) {
+        long number = record.object();
         if (selection.isOfThem(number)) {
+            Declaration declaration = record.declaration();
             Declared now = declared.compute(
                     number, (any, before) -> declaration.isAnew() || before == null ? new Declared() : before);
             now.methods = sharedMethods.computeIfAbsent(declaration.methods(), same -> same);
-            now.undecoded.add(bytes(data));
+            now.undecoded.add(record.classes());
         }
     }
 
@@ -143,21 +138,20 @@ public final class LogReader implements RecordReader {
         }
     }
 
-    private LogEvent run(long position, ByteBuffer data) {
-        boolean began = data.get() != 0;
-        boolean afterFailure = began && running;
-        running = began;
-        return new LogEvent.Run(position, began, data.getLong(), data.getLong(), afterFailure);
+    private void run(JournalRecord.Run run, boolean isShown) {
+        boolean afterFailure = run.isStart() && running;
+        running = run.isStart();
+        if (isShown) {
+            events.accept(
+                    new LogEvent.Run(run.position(), run.isStart(), run.failures(), run.runMillis(), afterFailure));
+        }
     }
 
-    private LogEvent call(long position, int type, long number, ByteBuffer data) {
-        int flagged = data.getInt();
-        int index = flagged & ~RecordType.SECRET_FLAG;
-        int secret = index == flagged ? 0 : RecordType.SECRET_BYTES;
-        Instant time = Instant.ofEpochMilli(data.getLong());
-        int hashes = type == RecordType.RETURNED ? 2 * Long.BYTES + Integer.BYTES : Long.BYTES;
-        data.position(data.position() + 2 * Long.BYTES + hashes + secret); // Behind nanoseconds and the seed.
-        Map<Integer, Long> ofState = type == RecordType.RETURNED ? Identities.read(data) : Map.of();
+    private LogEvent call(JournalRecord.Call call) {
+        long number = call.object();
+        int index = call.method();
+        ByteBuffer data = call.arguments();
+        Map<Integer, Long> ofState = call.hasReturned() ? Identities.read(data) : Map.of();
         Declared by = declared.get(number);
         DeclaredMethod method = by == null || index >= by.methods.size() ? null : by.methods.get(index);
         State arguments = null;
@@ -172,14 +166,14 @@ public final class LogReader implements RecordReader {
             }
         }
         return new LogEvent.Call(
-                position,
+                call.position(),
                 holdings.named(number),
-                time,
+                Instant.ofEpochMilli(call.millis()),
                 method == null ? null : method.name(),
                 method == null ? 0 : method.version(),
                 arguments,
                 unreadable,
-                holdings.mark(position));
+                holdings.mark(call.position()));
     }
 
     private static State arguments(StateTree classes, DeclaredMethod method, byte[] bytes, Map<Integer, Long> ofState) {

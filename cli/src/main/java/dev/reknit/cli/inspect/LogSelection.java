@@ -1,14 +1,11 @@
 package dev.reknit.cli.inspect;
 
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.DirectoryItem;
 import dev.reknit.runtime.journal.CommitRecord;
-import dev.reknit.runtime.journal.RecordType;
-import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
-import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -45,7 +42,7 @@ public final class LogSelection {
     public LogSelection last(int count, Consumer<RecordReader> records) {
         Queue<Long> last = new PriorityQueue<>();
         records.accept((position, type, data) -> {
-            if (has(position, type, data)) {
+            if (has(JournalRecord.read(position, type, data))) {
                 last.add(position);
                 if (last.size() > count) {
                     last.remove();
@@ -56,40 +53,39 @@ public final class LogSelection {
         return new LogSelection(holdings, objects, first == null ? from : PointInTime.of(first), to);
     }
 
-    /** Whether a record is shown. */
-    public boolean has(long position, int type, ByteBuffer data) {
-        if (RecordType.isCall(type)) {
-            time = Instant.ofEpochMilli(data.getLong(data.position() + Long.BYTES + Integer.BYTES));
+    /** Returns whether a record is shown. */
+    public boolean has(JournalRecord record) {
+        if (record.millis() != 0) {
+            time = Instant.ofEpochMilli(record.millis());
         }
-        if (type == RecordType.UNIT) {
-            UnitRecord unit = UnitRecord.read(data.duplicate());
-            time = Instant.ofEpochMilli(unit.millis());
-            return unit.parts().stream().anyMatch(each -> isOfThem(each.object())) && isBetween(position);
+        return isAboutThem(record) && isBetween(record.position());
+    }
+
+    private boolean isAboutThem(JournalRecord record) {
+        if (record instanceof JournalRecord.Unit outcome) {
+            return outcome.unit().parts().stream().anyMatch(each -> isOfThem(each.object()));
         }
-        if (type == RecordType.COMMIT) {
-            CommitRecord commit = CommitRecord.read(data);
-            time = Instant.ofEpochMilli(commit.millis());
-            return (commit.isOfCall()
-                            || commit.sections().stream()
+        if (record instanceof JournalRecord.Commit redo) {
+            List<CommitRecord.Section> sections = redo.commit().sections();
+            return (redo.commit().isOfCall()
+                            || sections.stream()
                                     .anyMatch(each ->
                                             !each.isInline() || each.data().hasRemaining()))
-                    && commit.sections().stream().anyMatch(each -> isOfThem(each.object()))
-                    && isBetween(position);
+                    && sections.stream().anyMatch(each -> isOfThem(each.object()));
         }
-        return switch (type) {
-            case RecordType.CALL, RecordType.RETURNED, RecordType.ABORT ->
-                isOfThem(data.getLong(data.position())) && isBetween(position);
-            case RecordType.OBJECTS -> isBetween(position) && !removed(data).isEmpty();
-            case RecordType.RUN -> isBetween(position);
-            default -> false;
-        };
+        if (record instanceof JournalRecord.Call || record instanceof JournalRecord.Abort) {
+            return isOfThem(((JournalRecord.OfObject) record).object());
+        }
+        return record instanceof JournalRecord.Run || !removed(record).isEmpty();
     }
 
     /** Returns the selected objects whose tombstones are in a record. */
-    List<Identity> removed(ByteBuffer data) {
-        List<Identity> all = new ArrayList<>();
-        CheckpointDirectory.forEachRemoved(data.duplicate(), (identity, numbers) -> all.add(identity));
-        return all.stream().filter(objects).toList();
+    List<Identity> removed(JournalRecord record) {
+        return DirectoryItem.in(record).stream()
+                .filter(DirectoryItem::isRemoval)
+                .map(DirectoryItem::identity)
+                .filter(objects)
+                .toList();
     }
 
     boolean isOfThem(long number) {

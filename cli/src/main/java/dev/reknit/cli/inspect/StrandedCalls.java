@@ -28,7 +28,7 @@ public record StrandedCalls(long reach, long calls, List<Long> checkpoints) {
         Holdings holdings = Holdings.of(store);
         LogSelection later = new LogSelection(holdings, any -> true, PointInTime.of(reach + 1), PointInTime.NEWEST);
         long[] calls = {0};
-        store.read(store.first(), new LogReader(store, holdings, later, event -> {
+        store.read(store.first(), new LogReader(holdings, later, event -> {
             if (event instanceof LogEvent.Call call && call.mark() == null
                     || event instanceof LogEvent.Removal
                     || event instanceof LogEvent.Commit commit && commit.method() != null

@@ -4,15 +4,14 @@ import dev.reknit.cli.inspect.Checkpoint;
 import dev.reknit.cli.inspect.Holdings;
 import dev.reknit.cli.inspect.StoredObject;
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.DirectoryItem;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.Declaration;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Repair;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.Verification;
-import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,7 +45,7 @@ public final class Losses {
         this.plan = plan;
         this.holdings = holdings;
         found.snapshots().stream().map(Snapshot::number).forEach(whole::add);
-        store.readAll(this::note);
+        store.readAll(JournalRecord.reader(this::note));
         pending.forEach((identity, position) -> removals.merge(identity, position, Math::max));
     }
 
@@ -80,37 +79,36 @@ public final class Losses {
         return birth > position && isKept(birth);
     }
 
-    private void note(long position, int type, ByteBuffer data) {
+    private void note(JournalRecord record) {
+        long position = record.position();
         if (position <= holdings.packs().position()) {
             return;
         }
-        if (type == RecordType.OBJECTS) {
-            CheckpointDirectory.forEachRemoved(data, (identity, numbers) -> {
-                calls.remove(identity);
-                births.remove(identity);
-                if (!isKept(position)) {
-                    removals.put(identity, position);
-                }
-            });
-        } else if (type == RecordType.DECLARATION) {
-            Declaration declaration = Declaration.read(data);
+        if (record instanceof JournalRecord.Declared declared) {
+            Declaration declaration = declared.declaration();
             Identity identity = new Identity(declaration.name(), declaration.key());
-            long number = declaration.objectAt(position);
-            names.put(number, identity);
+            names.put(declared.object(), identity);
             calls.computeIfAbsent(identity, any -> new TreeSet<>());
-            if (number == position) {
+            if (declared.isCreation()) {
                 births.put(identity, position);
             }
-        } else if (type == RecordType.ABORT) {
-            data.getLong();
-            marked.add(data.getLong());
-        } else {
-            Holdings.called(type, data)
-                    .mapToObj(this::identity)
-                    .filter(Objects::nonNull)
-                    .forEach(each ->
-                            calls.computeIfAbsent(each, any -> new TreeSet<>()).add(position));
+        } else if (record instanceof JournalRecord.Abort abort) {
+            marked.add(abort.target());
         }
+        for (DirectoryItem each : DirectoryItem.in(record)) {
+            if (each.isRemoval()) {
+                calls.remove(each.identity());
+                births.remove(each.identity());
+                if (!isKept(position)) {
+                    removals.put(each.identity(), position);
+                }
+            }
+        }
+        record.calledObjects()
+                .mapToObj(this::identity)
+                .filter(Objects::nonNull)
+                .forEach(each ->
+                        calls.computeIfAbsent(each, any -> new TreeSet<>()).add(position));
     }
 
     private @Nullable Identity identity(long number) {

@@ -12,7 +12,7 @@ import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.durable.StoreRestore;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
@@ -84,7 +84,7 @@ public record StoreRestoration(
     private @Nullable Instant lastCall(Folder folder) {
         LongAccumulator millis = new LongAccumulator(Math::max, 0);
         try (StoreView store = StoreView.of(folder, keys)) {
-            store.read(store.first(), (position, type, data) -> millis.accumulate(RecordType.millis(type, data)));
+            store.read(store.first(), JournalRecord.reader(record -> millis.accumulate(record.millis())));
         }
         return millis.get() == 0 ? null : Instant.ofEpochMilli(millis.get());
     }

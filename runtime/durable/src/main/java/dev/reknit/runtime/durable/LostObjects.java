@@ -6,8 +6,6 @@ import dev.reknit.runtime.durable.format.MissingCheckpoint;
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
-import dev.reknit.runtime.durable.pack.PackedObject;
-import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
@@ -18,7 +16,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Objects that had checkpoints, and of which a store has nothing that they could be recovered from. They are refused until copies of the files are put
@@ -146,29 +143,6 @@ public final class LostObjects {
         } catch (StoreCorruptException damagedBlock) {
             return false; // Verification reports the pack, and its repair decides.
         }
-        return needsFile(identity, source.packed())
-                && source.files().stream().noneMatch(each -> source.continues(each) && isWhole(each));
-    }
-
-    private boolean needsFile(Identity identity, @Nullable PackedObject packed) {
-        if (packed != null) {
-            return !packed.isSelfContained();
-        }
-        CheckpointDirectory.Entry entry = directory.find(identity);
-        LoggedObject logged = entry == null ? null : index.log().find(entry.number());
-        return entry != null && (logged == null || !logged.isWhole());
-    }
-
-    private boolean isWhole(StoredCheckpoint generation) {
-        List<StoredCheckpoint> chain = checkpointIndex.chain(generation);
-        if (chain == null) {
-            return false;
-        }
-        try {
-            chain.forEach(each -> store.readSnapshot(each.snapshot(), (number, type, data) -> {}));
-            return true;
-        } catch (StoreCorruptException damaged) {
-            return false;
-        }
+        return !source.isRecoverableFrom(source.base(source::isIntact));
     }
 }

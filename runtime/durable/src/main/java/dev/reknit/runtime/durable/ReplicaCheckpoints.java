@@ -5,6 +5,7 @@ import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.format.ObjectCompaction;
 import dev.reknit.runtime.durable.format.ObjectSource;
+import dev.reknit.runtime.durable.format.RecoveryRule;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.OtherStores;
@@ -133,8 +134,8 @@ public final class ReplicaCheckpoints implements AutoCloseable {
 
     private @Nullable List<StoredCheckpoint> chain(Identity identity) {
         ObjectSource source = source(identity);
-        List<StoredCheckpoint> files = source.files();
-        return files.isEmpty() || !source.continues(files.get(0)) ? null : source.chain(files.get(0));
+        RecoveryRule.Base base = source.base();
+        return base.file() != null && base.file().equals(source.files().get(0)) ? base.files() : null;
     }
 
     /** Returns a hash of an object's identity and data. Copying, opening and compacting the store do not change it. */

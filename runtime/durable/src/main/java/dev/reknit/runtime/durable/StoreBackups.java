@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.history.Archive;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.Store;
@@ -89,21 +90,10 @@ public final class StoreBackups {
 
     /** The backups of a store, oldest first. */
     public static List<Backup> of(BackupRepository backups, String source) {
-        return backups.details().stream()
-                .map(BackupRepository.Details::backup)
-                .filter(each -> each.isStore() && each.source().equals(source))
-                .toList();
+        return Archive.backupsOf(backups, source);
     }
 
     public static StoreException nowhere(BackupRepository backups, String source, Moment moment, String why) {
-        String before = of(backups, source).stream()
-                .filter(moment::isBefore)
-                .reduce((one, later) -> later)
-                .map(each -> " The last backup before is " + each.number() + ", of " + each.ended() + ".")
-                .orElse("");
-        return new StoreException(
-                "The backups in " + backups + " do not have the store of " + source + " as it was then: " + why + "."
-                        + before + " Name another time or a backup; to list them, run: reknit backups " + backups,
-                null);
+        return Archive.nowhere(backups, source, moment, why);
     }
 }

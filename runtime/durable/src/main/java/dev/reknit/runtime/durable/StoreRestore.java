@@ -3,13 +3,13 @@ package dev.reknit.runtime.durable;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
-import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.RecordErasure;
 import dev.reknit.runtime.durable.history.Archive;
 import dev.reknit.runtime.durable.history.ObjectHistory;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.history.ObjectImport;
 import dev.reknit.runtime.durable.history.Timeline;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
@@ -84,7 +84,7 @@ public final class StoreRestore {
     public long all(Backup backup, Folder target) {
         BackupRepository.StoreState state = backups.findStore(source, backup::equals, backup::equals);
         if (state == null) {
-            throw StoreBackups.nowhere(backups, source, Moment.of(backup), "it was deleted meanwhile");
+            throw Archive.nowhere(backups, source, Moment.of(backup), "it was deleted meanwhile");
         }
         try (Folder files = state.files()) {
             if (hasStore(new UnfinishedRestore(target))) {
@@ -113,7 +113,7 @@ public final class StoreRestore {
 
     /** Puts back all as it was at a moment; gives the last position of its log. */
     public long all(Moment moment, Folder target) {
-        List<Backup> all = StoreBackups.of(backups, source);
+        List<Backup> all = Archive.backupsOf(backups, source);
         if (moment.isTime() && !all.isEmpty() && all.stream().allMatch(moment::isBefore)) {
             return all(all.get(all.size() - 1), target);
         }
@@ -122,11 +122,11 @@ public final class StoreRestore {
             UnfinishedRestore folder = copy(
                     StoreFiles.until(archive.state().history(), timeline.last(), needless(archive, timeline)), target);
             // The packs and some checkpoints written after the backup are not there, so the log is not to miss them.
-            StoreFiles.erase(folder, archive.from() + 1, keys, (position, type, data) -> switch (type) {
-                case RecordType.OBJECTS -> CheckpointDirectory.withoutCheckpoints(data);
-                case RecordType.PACKS -> ByteBuffer.allocate(0);
-                default -> null;
-            });
+            StoreFiles.erase(
+                    folder,
+                    archive.from() + 1,
+                    keys,
+                    (position, type, data) -> RecordErasure.withoutFiles(JournalRecord.read(position, type, data)));
             folder.finish();
             return timeline.last();
         } catch (IOException e) {
@@ -145,18 +145,18 @@ public final class StoreRestore {
                 any = true;
                 check(recipe, archive.moment());
             }
-            recipe.files().forEach(file -> needless.remove(Snapshot.file(file.number())));
+            recipe.base().files().forEach(file -> needless.remove(Snapshot.file(file.number())));
             each.obsoleteAt(timeline.last()).forEach(file -> needless.add(Snapshot.file(file.number())));
         }
         if (!any && archive.from() == 0 && archive.moment().isTime()) {
-            throw StoreBackups.nowhere(backups, source, archive.moment(), "their journal begins later");
+            throw Archive.nowhere(backups, source, archive.moment(), "their journal begins later");
         }
         return needless;
     }
 
     private void check(Recipe recipe, Moment moment) {
         if (!recipe.isKnown()) {
-            throw StoreBackups.nowhere(
+            throw Archive.nowhere(
                     backups,
                     source,
                     moment,

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.durable.format.EncodedRecords;
+import dev.reknit.runtime.durable.format.RecoveryRule;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.history.ObjectHistory;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
@@ -8,7 +9,7 @@ import dev.reknit.runtime.durable.history.PastState;
 import dev.reknit.runtime.durable.history.Timeline;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.encoding.StateTree;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
 import java.time.Instant;
@@ -99,10 +100,10 @@ public final class StoredStates {
     }
 
     private static long bytes(Recipe recipe) {
-        long bytes = recipe.files().stream()
+        long bytes = recipe.base().files().stream()
                 .mapToLong(file -> file.snapshot().bytes())
                 .sum();
-        PackedObject packed = recipe.packed();
+        PackedObject packed = recipe.base().packed();
         if (packed != null) {
             bytes += packed.image() == null ? 0 : packed.image().bytes();
             bytes += packed.records().stream()
@@ -129,9 +130,9 @@ public final class StoredStates {
     }
 
     private static void addGap(Recipe recipe, Map<Identity, Long> gaps) {
-        long reached = recipe.start();
+        long reached = recipe.base().position();
         for (ObjectHistory.Logged each : recipe.logged()) {
-            if (each.base() <= reached) {
+            if (RecoveryRule.Step.of(each.base(), reached) != RecoveryRule.Step.GAP) {
                 reached = each.last();
             } else if (each.first() == each.last()) {
                 gaps.putIfAbsent(recipe.object().identity(), each.last());
@@ -161,31 +162,27 @@ public final class StoredStates {
                 tree.record(type, bytes);
             }
         });
-        long file = recipe.files().isEmpty() ? 0 : newest(recipe).number();
+        StoredCheckpoint file = recipe.base().file();
         return new StoredState(
                 identity,
                 tree,
                 header.root(),
                 recipe.position(),
-                file,
+                file == null ? 0 : file.number(),
                 recipe.logged().size(),
                 pendingCommands(past) + past.clusterCalls(),
                 true);
     }
 
-    private static StoredCheckpoint newest(Recipe recipe) {
-        return recipe.files().get(recipe.files().size() - 1);
-    }
-
     private static long pendingCommands(PastState past) {
         Set<Long> calls = new HashSet<>();
-        past.calls((position, type, data) -> {
-            if (RecordType.isCall(type)) {
-                calls.add(position);
-            } else if (type == RecordType.ABORT) {
-                calls.remove(data.getLong(data.position() + Long.BYTES));
+        past.calls(JournalRecord.reader(record -> {
+            if (record instanceof JournalRecord.Call) {
+                calls.add(record.position());
+            } else if (record instanceof JournalRecord.Abort abort) {
+                calls.remove(abort.target());
             }
-        });
+        }));
         return calls.size();
     }
 }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.journal;
 
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import java.nio.ByteBuffer;
@@ -57,35 +58,38 @@ public final class LogIndex implements RecordReader {
 
     @Override
     public void read(long position, int type, ByteBuffer data) {
-        switch (type) {
-            case RecordType.DECLARATION -> {
-                LoggedObject unused = declared(position, Declaration.read(data));
-            }
-            case RecordType.CALL, RecordType.RETURNED -> object(data.getLong()).called(position);
-            case RecordType.ABORT -> object(data.getLong()).aborted(position, data.getLong());
-            case RecordType.RUN -> endedWell = data.get() == 0 ? position : endedWell;
-            case RecordType.CHECKPOINT -> {
-                LoggedPart part = LoggedPart.read(data);
-                object(part.object()).checkpointed(position, part);
-            }
-            case RecordType.COMMIT -> {
-                CommitRecord commit = CommitRecord.read(data);
-                for (CommitRecord.Section each : commit.sections()) {
-                    if (each.isInline() || each.spilledAt() != 0) {
-                        object(each.object())
-                                .committed(
-                                        position,
-                                        each.spilledAt(),
-                                        each.base(),
-                                        commit.isOfCall(),
-                                        commit.sections().size());
-                    }
+        read(JournalRecord.read(position, type, data));
+    }
+
+    /** Adds the next record to the index. */
+    @SuppressWarnings("exports") // Only this module calls it.
+    public void read(JournalRecord record) {
+        long position = record.position();
+        if (record instanceof JournalRecord.Commit redo) {
+            CommitRecord commit = redo.commit();
+            for (CommitRecord.Section each : commit.sections()) {
+                if (each.isInline() || each.spilledAt() != 0) {
+                    object(each.object())
+                            .committed(
+                                    position,
+                                    each.spilledAt(),
+                                    each.base(),
+                                    commit.isOfCall(),
+                                    commit.sections().size());
                 }
             }
-            case RecordType.UNIT -> unit(position, UnitRecord.read(data));
-            default -> {
-                // Of a later version, or of another part of the runtime.
-            }
+        } else if (record instanceof JournalRecord.Declared declared) {
+            LoggedObject unused = declared(position, declared.declaration());
+        } else if (record instanceof JournalRecord.Call call) {
+            object(call.object()).called(position);
+        } else if (record instanceof JournalRecord.Abort abort) {
+            object(abort.object()).aborted(position, abort.target());
+        } else if (record instanceof JournalRecord.CheckpointPart part) {
+            object(part.object()).checkpointed(position, part.part());
+        } else if (record instanceof JournalRecord.Unit unit) {
+            unit(position, unit.unit());
+        } else if (record instanceof JournalRecord.Run run && !run.isStart()) {
+            endedWell = position;
         }
     }
 

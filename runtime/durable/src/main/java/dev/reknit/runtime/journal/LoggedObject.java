@@ -1,5 +1,6 @@
 package dev.reknit.runtime.journal;
 
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.DirectAccess;
 import dev.reknit.runtime.store.RecordReader;
 import java.nio.ByteBuffer;
@@ -100,7 +101,7 @@ public final class LoggedObject {
     /** Notes a record that compaction has moved into a pack. Idempotent. */
     public synchronized void carried(long position, int type, ByteBuffer data) {
         if (type == RecordType.ABORT) {
-            noteMark(position, data.getLong(data.position() + Long.BYTES));
+            noteMark(position, ((JournalRecord.Abort) JournalRecord.read(position, type, data)).target());
         } else if (type == RecordType.COMMIT || type == RecordType.CHECKPOINT) {
             lastCheckpoint = Math.max(lastCheckpoint, position);
         }

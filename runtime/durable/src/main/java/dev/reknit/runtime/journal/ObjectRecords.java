@@ -1,5 +1,6 @@
 package dev.reknit.runtime.journal;
 
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
@@ -39,12 +40,11 @@ final class ObjectRecords {
         @Override
         public void read(long position, int type, ByteBuffer data) {
             until = position;
-            if (type == RecordType.COMMIT) {
-                CommitRecord.read(data)
-                        .sections()
-                        .forEach(each -> keep(each.object(), position, type, data.duplicate()));
-            } else {
-                keep(objectOf(position, type, data.duplicate()), position, type, data);
+            JournalRecord record = JournalRecord.read(position, type, data);
+            if (record instanceof JournalRecord.Commit redo) {
+                redo.commit().sections().forEach(each -> keep(each.object(), position, type, data.duplicate()));
+            } else if (record instanceof JournalRecord.OfObject own && !(record instanceof JournalRecord.Abort)) {
+                keep(own.object(), position, type, data);
             }
         }
 
@@ -56,16 +56,6 @@ final class ObjectRecords {
             data.get(copy);
             bytes += copy.length;
             byObject.computeIfAbsent(object, any -> new ArrayList<>()).add(new Kept(position, type, copy));
-        }
-
-        private static long objectOf(long position, int type, ByteBuffer data) {
-            if (type == RecordType.DECLARATION) {
-                return Declaration.read(data).objectAt(position);
-            }
-            if (type == RecordType.CHECKPOINT) {
-                return LoggedPart.read(data).object();
-            }
-            return RecordType.isCall(type) ? data.getLong() : 0;
         }
     }
 

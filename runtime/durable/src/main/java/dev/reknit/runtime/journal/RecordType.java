@@ -1,5 +1,6 @@
 package dev.reknit.runtime.journal;
 
+import dev.reknit.runtime.journal.records.JournalRecord;
 import java.nio.ByteBuffer;
 
 /**
@@ -59,12 +60,8 @@ public final class RecordType {
         return type == CALL || type == RETURNED;
     }
 
-    /** When a call or an atomic unit was made, in ms since 1970-01-01T00:00Z; 0 for other records, which have no time. */
+    /** Returns the time of a call or transaction, in ms since 1970-01-01T00:00Z; 0 for other records. */
     public static long millis(int type, ByteBuffer data) {
-        if (type == COMMIT) {
-            return CommitRecord.read(data).millis();
-        }
-        int at = isCall(type) ? Long.BYTES + Integer.BYTES : type == UNIT ? 1 + 2 * Long.BYTES : -1;
-        return at < 0 ? 0 : data.getLong(data.position() + at);
+        return JournalRecord.read(0, type, data).millis();
     }
 }

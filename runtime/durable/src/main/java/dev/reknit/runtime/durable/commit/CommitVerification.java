@@ -3,10 +3,9 @@ package dev.reknit.runtime.durable.commit;
 import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
 import dev.reknit.runtime.durable.format.LoggedCheckpoints;
 import dev.reknit.runtime.durable.format.ObjectSource;
-import dev.reknit.runtime.durable.format.StoredCheckpoint;
+import dev.reknit.runtime.durable.format.RecoveryRule;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.pack.PackLeases;
-import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.StateOwner;
 import dev.reknit.runtime.encoding.StateReadException;
@@ -95,22 +94,10 @@ final class CommitVerification {
 
     /** Reads the newest checkpoint or packed image, and returns its position; 0 if there is none. */
     private long readBase(ObjectSource source) {
-        for (StoredCheckpoint file : source.files()) {
-            List<StoredCheckpoint> chain = source.continues(file) ? source.chain(file) : null;
-            if (chain != null) {
-                chain.forEach(each -> source.read(each, this::add));
-                root = file.header().root();
-                return file.position();
-            }
-        }
-        PackedObject packed = source.packed();
-        PackedObject.Image image = packed == null ? null : packed.image();
-        if (packed == null || image == null) {
-            return 0;
-        }
-        image.forEach(this::add);
-        root = image.root();
-        return packed.floor();
+        RecoveryRule.Base base = source.base();
+        source.read(base, this::add);
+        root = base.hasState() ? base.root() : root;
+        return base.position();
     }
 
     private void add(int type, byte[] bytes) {

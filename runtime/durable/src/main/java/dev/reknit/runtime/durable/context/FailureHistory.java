@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.context;
 import dev.reknit.Durability;
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.time.Clock;
@@ -34,9 +35,9 @@ public final class FailureHistory implements RecordReader {
 
     @Override
     public void read(long position, int type, ByteBuffer data) {
-        if (type == RecordType.RUN) {
-            note(position, data.get() != 0);
-            take(data.getLong(), data.getLong());
+        if (type == RecordType.RUN && JournalRecord.read(position, type, data) instanceof JournalRecord.Run run) {
+            note(position, run.isStart());
+            take(run.failures(), run.runMillis());
         }
     }
 

@@ -4,7 +4,7 @@ import dev.reknit.Durability;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.RecordType;
-import dev.reknit.runtime.store.RecordReader;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Store;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -13,8 +13,8 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +23,7 @@ import org.jspecify.annotations.Nullable;
  * here, and begins with what the log has. Before the log is pruned where entries are, all are written again at its end; that is put off until it costs little
  * beside what was written since. Safe for use by several threads.
  */
-public final class CheckpointDirectory implements RecordReader {
-    private static final int GIVEN_UP = 2;
-    private static final int NAMES_CHECKPOINTS = 4;
-    private static final int DELETED = 8;
-    private static final int REMOVED = 16;
-    private static final int HAS_NUMBERS = DELETED | REMOVED;
+public final class CheckpointDirectory {
 
     /** So many records more than there are objects may be kept because of old entries. */
     private static final int SLACK = 16;
@@ -75,114 +70,24 @@ public final class CheckpointDirectory implements RecordReader {
         this.index = index;
     }
 
-    @Override
-    public synchronized void read(long position, int type, ByteBuffer data) {
-        if (type != RecordType.OBJECTS) {
+    /** Applies the next record of the journal. */
+    synchronized void read(JournalRecord record) {
+        if (!(record instanceof JournalRecord.Directory)) {
             return;
         }
-        from = Math.min(from, position);
-        while (data.hasRemaining()) {
-            int flags = data.get();
-            Identity identity = Identity.read(data, flags);
-            Entry entry = entry(data, flags);
-            if ((flags & GIVEN_UP) == 0) {
+        from = Math.min(from, record.position());
+        for (DirectoryItem each : DirectoryItem.in(record)) {
+            Identity identity = each.identity();
+            Entry entry = each.entry();
+            if (entry != null) {
                 put(identity, entry);
                 continue;
             }
             entries.remove(identity);
-            List<Long> numbers = (flags & HAS_NUMBERS) == 0 ? List.of() : longs(data);
-            index.forget(identity.name(), identity.key(), numbers, position);
-            if ((flags & DELETED) != 0) {
-                unfinished.add(new Deleted(identity, numbers, position));
-            }
-        }
-    }
-
-    /** What is told of an object behind its identity; of one that was given up, nothing. */
-    private static Entry entry(ByteBuffer data, int flags) {
-        if ((flags & GIVEN_UP) != 0) {
-            long unusedMillis = (flags & REMOVED) == 0 ? 0 : data.getLong();
-            return new Entry(0, List.of(), List.of());
-        }
-        long number = data.getLong();
-        List<String> formerNames = new ArrayList<>();
-        for (int left = data.getInt(); left > 0; left--) {
-            formerNames.add(Identity.text(data));
-        }
-        return new Entry(number, formerNames, (flags & NAMES_CHECKPOINTS) == 0 ? List.of() : longs(data));
-    }
-
-    private static List<Long> longs(ByteBuffer data) {
-        List<Long> longs = new ArrayList<>();
-        for (int left = data.getInt(); left > 0; left--) {
-            longs.add(data.getLong());
-        }
-        return longs;
-    }
-
-    private static void putLongs(ByteBuffer to, Collection<Long> longs) {
-        to.putInt(longs.size());
-        longs.forEach(to::putLong);
-    }
-
-    /**
-     * What is left of a record without what it tells of some objects; null if it tells nothing of them.
-     *
-     * @param until up to where records tell of those that are meant, by object
-     */
-    public static @Nullable ByteBuffer without(Map<Identity, Long> until, long position, ByteBuffer data) {
-        ByteBuffer rest = ByteBuffer.allocate(data.remaining());
-        ByteBuffer all = data.duplicate();
-        boolean any = false;
-        while (data.hasRemaining()) {
-            int start = data.position();
-            int flags = data.get();
-            Long end = until.get(Identity.read(data, flags));
-            Entry unused = entry(data, flags);
-            if ((flags & HAS_NUMBERS) != 0) {
-                List<Long> alsoUnused = longs(data);
-            }
-            if (end == null || position > end) {
-                rest.put(all.limit(data.position()).position(start));
-            } else {
-                any = true;
-            }
-        }
-        return any ? rest.flip() : null;
-    }
-
-    /** What is left of a record without the checkpoints that it tells of; null if it tells of none. */
-    public static @Nullable ByteBuffer withoutCheckpoints(ByteBuffer data) {
-        ByteBuffer rest = ByteBuffer.allocate(data.remaining());
-        ByteBuffer all = data.duplicate();
-        boolean any = false;
-        while (data.hasRemaining()) {
-            int start = data.position();
-            int flags = data.get();
-            Identity unused = Identity.read(data, flags);
-            Entry entry = entry(data, flags);
-            if ((flags & HAS_NUMBERS) != 0) {
-                List<Long> numbers = longs(data);
-            }
-            if ((flags & GIVEN_UP) != 0
-                    || (entry.checkpoints().isEmpty() && !entry.formerNames().isEmpty())) {
-                rest.put(all.limit(data.position()).position(start));
-            } else {
-                any = true;
-            }
-        }
-        return any ? rest.flip() : null;
-    }
-
-    /** Gives what a record tells of each object; null for one that was given up. */
-    public static void forEach(ByteBuffer data, BiConsumer<Identity, @Nullable Entry> to) {
-        while (data.hasRemaining()) {
-            int flags = data.get();
-            Identity identity = Identity.read(data, flags);
-            Entry entry = entry(data, flags);
-            to.accept(identity, (flags & GIVEN_UP) == 0 ? entry : null);
-            if ((flags & HAS_NUMBERS) != 0) {
-                List<Long> unused = longs(data);
+            List<Long> numbers = Objects.requireNonNullElse(each.numbers(), List.of());
+            index.forget(identity.name(), identity.key(), numbers, record.position());
+            if (each.isErasure()) {
+                unfinished.add(new Deleted(identity, numbers, record.position()));
             }
         }
     }
@@ -202,14 +107,7 @@ public final class CheckpointDirectory implements RecordReader {
     public synchronized long giveUp(Store store, Map<Identity, Set<Long>> objects, boolean erases) {
         long position = store.append(
                 RecordType.OBJECTS,
-                to -> objects.forEach((identity, numbers) -> {
-                    to.put((byte) (identity.flag() | GIVEN_UP | (erases ? DELETED : REMOVED)));
-                    identity.write(to);
-                    if (!erases) {
-                        to.putLong(System.currentTimeMillis());
-                    }
-                    putLongs(to, numbers);
-                }),
+                to -> objects.forEach((identity, numbers) -> DirectoryItem.putRemoval(to, identity, numbers, erases)),
                 Durability.ASYNC);
         objects.forEach((identity, numbers) -> {
             entries.remove(identity);
@@ -219,28 +117,6 @@ public final class CheckpointDirectory implements RecordReader {
             }
         });
         return position;
-    }
-
-    /** Returns when the objects of a record were removed, in ms since 1970-01-01T00:00Z; 0 for other records. */
-    public static long removedMillis(ByteBuffer data) {
-        int flags = data.hasRemaining() ? data.get() : 0;
-        if ((flags & REMOVED) == 0) {
-            return 0;
-        }
-        Identity unused = Identity.read(data, flags);
-        return data.getLong();
-    }
-
-    /** Passes on the numbers that the tombstones in a record name. */
-    public static void forEachRemoved(ByteBuffer data, BiConsumer<Identity, List<Long>> to) {
-        while (data.hasRemaining()) {
-            int flags = data.get();
-            Identity identity = Identity.read(data, flags);
-            Entry unused = entry(data, flags);
-            if ((flags & HAS_NUMBERS) != 0) {
-                to.accept(identity, longs(data));
-            }
-        }
     }
 
     /** Drops an entry that a pack has made obsolete, unless the object has another by now. */
@@ -325,7 +201,7 @@ public final class CheckpointDirectory implements RecordReader {
 
     /** Enters an object. */
     public synchronized long enter(Store store, Identity identity, Entry entry) {
-        long position = append(store, encoded(identity, entry));
+        long position = append(store, DirectoryItem.encodeEntry(identity, entry));
         from = Math.min(from, position);
         put(identity, entry);
         return position;
@@ -352,13 +228,7 @@ public final class CheckpointDirectory implements RecordReader {
     /** Takes objects out. They begin anew when they are constructed next. */
     public static void giveUp(Store store, List<Identity> lost) {
         for (Identity each : lost) {
-            long unused = store.append(
-                    RecordType.OBJECTS,
-                    to -> {
-                        to.put((byte) (each.flag() | GIVEN_UP));
-                        each.write(to);
-                    },
-                    Durability.SYNC);
+            long unused = store.append(RecordType.OBJECTS, to -> DirectoryItem.putReset(to, each), Durability.SYNC);
         }
     }
 
@@ -386,7 +256,7 @@ public final class CheckpointDirectory implements RecordReader {
         long first = 0;
         long last = 0;
         for (Map.Entry<Identity, Entry> each : entries.entrySet()) {
-            byte[] next = encoded(each.getKey(), each.getValue());
+            byte[] next = DirectoryItem.encodeEntry(each.getKey(), each.getValue());
             if (next.length > record.remaining() && record.position() > 0) {
                 last = append(store, taken(record));
                 first = first == 0 ? last : first;
@@ -407,21 +277,5 @@ public final class CheckpointDirectory implements RecordReader {
 
     private static long append(Store store, byte[] entries) {
         return store.append(RecordType.OBJECTS, to -> to.put(entries), Durability.ASYNC);
-    }
-
-    private static byte[] encoded(Identity identity, Entry entry) {
-        int characters = identity.toString().length();
-        for (String each : entry.formerNames()) {
-            characters += each.length() + Long.BYTES;
-        }
-        int longs = 5 + entry.checkpoints().size();
-        ByteBuffer to = ByteBuffer.allocate(longs * Long.BYTES + 3 * characters);
-        to.put((byte) (identity.flag() | NAMES_CHECKPOINTS));
-        identity.write(to);
-        to.putLong(entry.number());
-        to.putInt(entry.formerNames().size());
-        entry.formerNames().forEach(each -> Identity.putText(to, each));
-        putLongs(to, entry.checkpoints());
-        return taken(to);
     }
 }

@@ -4,7 +4,6 @@ import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,23 +68,10 @@ public final class CheckpointIndex {
         return byObject.size();
     }
 
-    /**
-     * The records of one and of those that it builds on, the full one first.
-     *
-     * @return null if one is missing
-     */
+    /** Returns the {@linkplain RecoveryRule#chain chain} of a file; null if the file or one of its bases is missing. */
     public synchronized @Nullable List<StoredCheckpoint> chain(StoredCheckpoint newest) {
-        List<StoredCheckpoint> all = byObject.getOrDefault(newest.owner(), List.of());
-        List<StoredCheckpoint> newestFirst = new ArrayList<>(List.of(newest));
-        long base = newest.header().base();
-        for (int i = all.size() - 1; i >= 0 && base != 0; i--) {
-            if (all.get(i).number() == base) {
-                newestFirst.add(all.get(i));
-                base = all.get(i).header().base();
-            }
-        }
-        Collections.reverse(newestFirst);
-        return base == 0 && all.contains(newest) ? newestFirst : null;
+        List<StoredCheckpoint> all = of(newest.owner());
+        return all.contains(newest) ? RecoveryRule.chain(all, newest) : null;
     }
 
     /** Takes out those of an object that are not needed if so many are kept. */

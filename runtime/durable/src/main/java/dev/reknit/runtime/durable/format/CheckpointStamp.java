@@ -1,7 +1,9 @@
 package dev.reknit.runtime.durable.format;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * What follows the header of a checkpoint in the log, for those who restore a moment.
@@ -17,7 +19,7 @@ public record CheckpointStamp(long millis, boolean isCopy) {
     }
 
     /** Reads what is left of a record behind the header. */
-    public static CheckpointStamp read(ByteBuffer rest) {
+    private static CheckpointStamp read(ByteBuffer rest) {
         return rest.remaining() < BYTES
                 ? new CheckpointStamp(0, false)
                 : new CheckpointStamp(rest.getLong(), rest.get() != 0);
@@ -30,5 +32,21 @@ public record CheckpointStamp(long millis, boolean isCopy) {
                 .putLong(millis)
                 .put((byte) (isCopy ? 1 : 0))
                 .array();
+    }
+
+    /** Returns the stamp in the first part of a checkpoint. */
+    public static CheckpointStamp of(JournalRecord.CheckpointPart first) {
+        ByteBuffer data = first.data().duplicate();
+        CheckpointHeader.read(data);
+        return read(data);
+    }
+
+    /** Returns the time of any record, including checkpoints and removals; 0 if it has none. */
+    public static long millisOf(JournalRecord record) {
+        if (record instanceof JournalRecord.CheckpointPart part) {
+            return part.part().isFirst() ? of(part).millis() : 0;
+        }
+        List<DirectoryItem> items = DirectoryItem.in(record);
+        return items.isEmpty() ? record.millis() : items.get(0).millis();
     }
 }

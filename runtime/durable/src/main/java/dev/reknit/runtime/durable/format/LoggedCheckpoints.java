@@ -1,17 +1,12 @@
 package dev.reknit.runtime.durable.format;
 
-import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.LoggedObject;
-import dev.reknit.runtime.journal.LoggedPart;
 import dev.reknit.runtime.journal.RecordSource;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class LoggedCheckpoints implements RecordReader {
     private final @Nullable LoggedObject logged;
     private final Runnable restart;
-    private final List<Part> parts = new ArrayList<>();
+    private final LoggedState.Parts parts = new LoggedState.Parts();
     private final EncodedRecords.Taker state;
 
     /** The last record of the log whose effect is in the state. */
@@ -42,18 +37,6 @@ public final class LoggedCheckpoints implements RecordReader {
 
     /** The position of the first commit that cannot be applied, since its base is missing; 0 if there is none. */
     private long gap;
-
-    /** A record, which may be in several pieces. */
-    private record Part(int type, List<byte[]> pieces) {
-        byte[] bytes() {
-            if (pieces.size() == 1) {
-                return pieces.get(0);
-            }
-            ByteArrayOutputStream all = new ByteArrayOutputStream();
-            pieces.forEach(all::writeBytes);
-            return all.toByteArray();
-        }
-    }
 
     /**
      * Creates it.
@@ -85,13 +68,19 @@ public final class LoggedCheckpoints implements RecordReader {
 
     @Override
     public void read(long at, int type, ByteBuffer data) {
+        read(JournalRecord.read(at, type, data));
+    }
+
+    /** Applies a record, if it has a committed state of this object. */
+    public void read(JournalRecord record) {
+        long at = record.position();
         if (logged == null || at > logged.last()) {
             return;
         }
-        if (type == RecordType.COMMIT && logged.isTrueAt(at)) {
-            readCommit(at, CommitRecord.read(data), logged);
-        } else if (type == RecordType.CHECKPOINT) {
-            readPart(at, data, logged);
+        if (record instanceof JournalRecord.Commit redo && logged.isTrueAt(at)) {
+            readCommit(at, redo.commit(), logged);
+        } else if (record instanceof JournalRecord.CheckpointPart part && part.object() == logged.number()) {
+            readPart(part, logged);
         }
     }
 
@@ -106,45 +95,31 @@ public final class LoggedCheckpoints implements RecordReader {
         }
     }
 
-    private void readPart(long at, ByteBuffer data, LoggedObject logged) {
-        LoggedPart part = LoggedPart.read(data);
-        if (part.object() != logged.number()) {
-            return;
-        }
-        if (part.isFirst()) {
-            parts.clear();
-        }
-        byte[] bytes = new byte[data.remaining()];
-        data.get(bytes);
-        if (part.goesOn() && !parts.isEmpty()) {
-            parts.get(parts.size() - 1).pieces.add(bytes);
-        } else {
-            parts.add(new Part(part.type(), new ArrayList<>(List.of(bytes))));
-        }
-        if (part.isLast() && logged.isTrueAt(at) && !logged.isUndecided(at)) {
-            take(at, part.ofUnit());
+    private void readPart(JournalRecord.CheckpointPart part, LoggedObject logged) {
+        LoggedState whole = parts.add(part);
+        if (whole != null && logged.isTrueAt(whole.position()) && !logged.isUndecided(whole.position())) {
+            take(whole, part.part().ofUnit());
         }
     }
 
-    private void take(long at, boolean isCommit) {
-        CheckpointHeader taken =
-                CheckpointHeader.read(ByteBuffer.wrap(parts.get(0).bytes()));
-        if (advance(at, taken.base(), isCommit)) {
-            parts.subList(1, parts.size()).forEach(each -> apply(each.type, each.bytes()));
-            root = taken.root();
-            hash = taken.hash();
+    private void take(LoggedState checkpoint, boolean isCommit) {
+        if (advance(checkpoint.position(), checkpoint.base(), isCommit)) {
+            checkpoint.records().accept(this::apply);
+            root = checkpoint.root();
+            hash = checkpoint.hash();
         }
     }
 
     /** Moves on to a record; returns false if the state that it builds on is damaged or missing. */
     private boolean advance(long at, long base, boolean isCommit) {
-        if (base == 0) {
+        RecoveryRule.Step step = RecoveryRule.Step.of(base, position);
+        if (step == RecoveryRule.Step.REPLACE) {
             restart.run();
             wholeAt = at;
             wholeBytes = 0;
             gap = 0;
             bytes = 0;
-        } else if (base > position) {
+        } else if (step == RecoveryRule.Step.GAP) {
             if (gap == 0 && isCommit && !Objects.requireNonNull(logged).hasAborted()) {
                 gap = at;
             }

@@ -1,21 +1,18 @@
 package dev.reknit.runtime.durable.format;
 
-import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.Outbox;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.encoding.GraphMerge;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.LoggedObject;
-import dev.reknit.runtime.journal.LoggedPart;
 import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +24,9 @@ public final class ObjectCompaction {
             Math.min(1 << 29, Runtime.getRuntime().maxMemory() / 8);
     private static final int CARRIED_OVERHEAD = 96;
 
+    /** The stored name of the class of outboxes, which is part of the format. */
+    private static final String OUTBOX_CLASS = "dev.reknit.runtime.durable.Outbox";
+
     private final Identity identity;
     private final ObjectSource source;
     private final @Nullable LoggedObject logged;
@@ -34,8 +34,7 @@ public final class ObjectCompaction {
     private final long until;
     private final boolean isPassive;
 
-    /** The newest usable checkpoint file, after those that it builds on. */
-    private List<StoredCheckpoint> chain;
+    private RecoveryRule.Base base;
 
     private final List<PackedObject.Carried> carried = new ArrayList<>();
     private long carriedBytes;
@@ -59,34 +58,15 @@ public final class ObjectCompaction {
         this.previous = source.packed();
         this.until = until;
         this.isPassive = isPassive;
-        this.chain = newestChain(source, any -> true);
+        this.base = source.base();
         this.millis = previous == null ? 0 : previous.millis();
     }
 
     /** Passes over damaged files, as recovery does, so that the records which replace them are not discarded. */
     public ObjectCompaction fromIntactFiles() {
         long floor = previous == null ? 0 : previous.floor();
-        chain = newestChain(source, files -> files.get(files.size() - 1).position() <= floor || isIntact(files));
+        base = source.base(files -> files.get(files.size() - 1).position() <= floor || source.isIntact(files));
         return this;
-    }
-
-    private boolean isIntact(List<StoredCheckpoint> files) {
-        try {
-            files.forEach(each -> source.read(each, (type, bytes) -> {}));
-            return true;
-        } catch (StoreCorruptException damaged) {
-            return false;
-        }
-    }
-
-    private static List<StoredCheckpoint> newestChain(ObjectSource source, Predicate<List<StoredCheckpoint>> isUsable) {
-        for (StoredCheckpoint each : source.files()) {
-            List<StoredCheckpoint> chain = source.continues(each) ? source.chain(each) : null;
-            if (chain != null && isUsable.test(chain)) {
-                return chain;
-            }
-        }
-        return List.of();
     }
 
     /**
@@ -96,10 +76,10 @@ public final class ObjectCompaction {
      * @param copiesFile whether to make an image of a file that no record follows
      */
     public PackedObject run(long maxFileBytes, boolean copiesFile) {
-        StoredCheckpoint file = chain.isEmpty() ? null : chain.get(chain.size() - 1);
+        StoredCheckpoint file = base.file();
         long start = file != null ? file.position() : previous == null ? 0 : previous.floor();
         long fileBytes = 0;
-        for (StoredCheckpoint each : chain) {
+        for (StoredCheckpoint each : base.files()) {
             fileBytes += each.snapshot().bytes();
             millis = Math.max(millis, each.snapshot().created().toEpochMilli());
         }
@@ -115,7 +95,8 @@ public final class ObjectCompaction {
             }
         }
         clearCarried();
-        source.read(start, until, this::carry);
+        source.read(
+                start, until, (position, type, data) -> carry(JournalRecord.read(position, type, data), type, data));
         if (file != null) {
             return entry(Math.min(start, last()), previous == null ? 0 : previous.file(), null, true);
         }
@@ -126,29 +107,23 @@ public final class ObjectCompaction {
 
     /** Returns null if no record can be merged. */
     private @Nullable PackedObject merge(@Nullable StoredCheckpoint file, long start, boolean copiesFile) {
-        PackedObject.Image base = file != null || previous == null ? null : previous.image();
-        chain.forEach(each -> source.read(each, (type, bytes) -> {
+        source.read(base, (type, bytes) -> {
             if (type
                     != EncodedRecords.CLUSTER_CALL) { // The first change after the calls of a cluster is a whole state.
                 merge.record(type, bytes);
             }
-        }));
-        if (base != null) {
-            base.forEach(merge::record);
-        }
+        });
         LoggedCheckpoints changes = new LoggedCheckpoints(
-                logged,
-                file == null && base == null ? 0 : start,
-                () -> merge = new GraphMerge(),
-                (type, bytes) -> merge.record(type, bytes));
+                logged, base.position(), () -> merge = new GraphMerge(), (type, bytes) -> merge.record(type, bytes));
         long image = logged == null ? 0 : logged.lastImage();
         source.read(image <= until ? Math.max(start, image - 1) : start, until, (position, type, data) -> {
-            changes.read(position, type, data.duplicate());
+            JournalRecord record = JournalRecord.read(position, type, data);
+            changes.read(record);
             if (changes.position() == position) {
-                noteTime(type, data);
+                noteTime(record);
                 clearCarried();
             } else {
-                carry(position, type, data);
+                carry(record, type, data);
             }
         });
         if (changes.gap() == 0 && changes.isAny()) {
@@ -166,7 +141,7 @@ public final class ObjectCompaction {
         }
         long superseded = previous == null ? 0 : previous.file();
         for (StoredCheckpoint each : source.files()) {
-            if (each.position() < position || chain.contains(each)) {
+            if (each.position() < position || base.files().contains(each)) {
                 superseded = Math.max(superseded, each.number());
             }
         }
@@ -174,11 +149,11 @@ public final class ObjectCompaction {
                 position,
                 superseded,
                 PackedObject.Image.of(root, hash, merge),
-                merge.hasElementsIn(Outbox.class.getName(), "messages"));
+                merge.hasElementsIn(OUTBOX_CLASS, "messages"));
     }
 
     private PackedObject entry(long floor, long file, PackedObject.@Nullable Image image, boolean hasMessages) {
-        if (isPassive && !carriesChanges() && (image != null || !chain.isEmpty())) {
+        if (isPassive && !carriesChanges() && (image != null || base.file() != null)) {
             clearCarried(); // The next object with this key declares itself again.
         }
         long lastUnit = Math.max(previous == null ? 0 : previous.lastUnit(), logged == null ? 0 : logged.lastUnit());
@@ -203,36 +178,31 @@ public final class ObjectCompaction {
         return !carried.isEmpty() && carried.stream().anyMatch(each -> each.type() != RecordType.DECLARATION);
     }
 
-    private void carry(long position, int type, ByteBuffer data) {
-        noteTime(type, data);
-        if (type == RecordType.COMMIT) {
-            CommitRecord commit = CommitRecord.read(data);
-            for (CommitRecord.Section each : commit.sections()) {
+    private void carry(JournalRecord record, int type, ByteBuffer data) {
+        noteTime(record);
+        long position = record.position();
+        if (record instanceof JournalRecord.Commit redo) {
+            for (CommitRecord.Section each : redo.commit().sections()) {
                 if (each.object() == source.number() && each.isInline()) {
-                    add(position, type, commit.only(each));
+                    add(position, type, redo.commit().only(each));
                 }
             }
-        } else if (type != RecordType.UNIT) {
+        } else if (!(record instanceof JournalRecord.Unit)) {
             add(
                     position,
                     type,
                     ByteBuffer.allocate(data.remaining()).put(data.duplicate()).flip());
         }
-        if (type == RecordType.CHECKPOINT) {
-            partsFrom = LoggedPart.read(data).isFirst() ? position : partsFrom;
+        if (record instanceof JournalRecord.CheckpointPart part) {
+            partsFrom = part.part().isFirst() ? position : partsFrom;
             if (logged != null && logged.isUndecided(position)) {
                 carried.removeIf(each -> each.type() == type && each.position() >= partsFrom);
             }
         }
     }
 
-    private void noteTime(int type, ByteBuffer data) {
-        millis = Math.max(millis, RecordType.millis(type, data));
-        ByteBuffer part = data.duplicate();
-        if (type == RecordType.CHECKPOINT && LoggedPart.read(part).isFirst()) {
-            CheckpointHeader unused = CheckpointHeader.read(part);
-            millis = Math.max(millis, CheckpointStamp.read(part).millis());
-        }
+    private void noteTime(JournalRecord record) {
+        millis = Math.max(millis, CheckpointStamp.millisOf(record));
     }
 
     private void add(long position, int type, ByteBuffer data) {

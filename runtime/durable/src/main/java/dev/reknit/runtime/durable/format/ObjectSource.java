@@ -7,12 +7,15 @@ import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.RecordSource;
 import dev.reknit.runtime.store.DirectAccess;
 import dev.reknit.runtime.store.RecordReader;
+import dev.reknit.runtime.store.StoreCorruptException;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Everything that a store has of one object. Recovery and compaction both read it from here. For one thread. */
 public final class ObjectSource implements RecordSource {
     private final StoreIndex index;
+    private final Identity identity;
     private final List<StoredCheckpoint> files;
     private final @Nullable PackedObject packed;
     private final long packedUpTo;
@@ -28,6 +31,7 @@ public final class ObjectSource implements RecordSource {
             long packedUpTo,
             DirectAccess.@Nullable LogRanges ranges) {
         this.index = index;
+        this.identity = identity;
         this.files = files;
         this.packed = packed;
         this.packedUpTo = packedUpTo;
@@ -51,15 +55,47 @@ public final class ObjectSource implements RecordSource {
         return files;
     }
 
-    /** Returns whether the records bring a checkpoint file up to date. */
-    public boolean continues(StoredCheckpoint file) {
-        return (packed == null || packed.continues(file.snapshot()))
-                && (logged == null || logged.isTrueAt(file.position()));
+    /** Returns the base of its newest state, without checking that the files are intact. */
+    public RecoveryRule.Base base() {
+        return base(any -> true);
     }
 
-    /** Returns a file after those that it builds on; null if one is missing. */
-    public @Nullable List<StoredCheckpoint> chain(StoredCheckpoint file) {
-        return index.files().chain(file);
+    /** Returns the base of its newest state; {@code isReadable} is as in {@link RecoveryRule#base}. */
+    public RecoveryRule.Base base(Predicate<List<StoredCheckpoint>> isReadable) {
+        return RecoveryRule.base(files, packed, file -> logged == null || logged.isTrueAt(file.position()), isReadable);
+    }
+
+    /** Returns whether it can be recovered from a base. */
+    public boolean isRecoverableFrom(RecoveryRule.Base base) {
+        return base.isSufficient(this::journalHasCreation);
+    }
+
+    /** Also true for an object that was never saved. */
+    private boolean journalHasCreation() {
+        CheckpointDirectory.Entry entry = index.resolver().entry(identity);
+        if (logged == null) {
+            return entry == null && files.isEmpty();
+        }
+        return logged.isWhole() && (entry == null || entry.number() == logged.number());
+    }
+
+    /** Reads some files to their ends, and returns whether they are intact. */
+    public boolean isIntact(List<StoredCheckpoint> chain) {
+        try {
+            chain.forEach(each -> index.store().readSnapshot(each.snapshot(), (number, type, data) -> {}));
+            return true;
+        } catch (StoreCorruptException damaged) {
+            return false;
+        }
+    }
+
+    /** Passes on the state in a base. */
+    public void read(RecoveryRule.Base base, EncodedRecords.Taker to) {
+        base.files().forEach(each -> read(each, to));
+        PackedObject.Image image = base.image();
+        if (image != null) {
+            image.forEach(to::take);
+        }
     }
 
     /** Passes on the state in one file. */

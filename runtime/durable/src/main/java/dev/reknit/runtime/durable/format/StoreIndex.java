@@ -11,7 +11,7 @@ import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.DirectAccess;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Snapshot;
@@ -70,12 +70,13 @@ public final class StoreIndex {
             if (position > packs.position()) {
                 passPacks(packs, names);
             }
-            if (isPastPacks || type == RecordType.RUN || type == RecordType.UNIT) {
-                log.read(position, type, data.duplicate());
+            JournalRecord record = JournalRecord.read(position, type, data);
+            if (isPastPacks || record instanceof JournalRecord.Run || record instanceof JournalRecord.Unit) {
+                log.read(record);
             }
-            finder.read(position, type, data.duplicate());
+            finder.read(record);
             records.read(position, type, data.duplicate());
-            directory.read(position, type, data);
+            directory.read(record);
         });
         passPacks(packs, names);
         dropRemovedFiles();

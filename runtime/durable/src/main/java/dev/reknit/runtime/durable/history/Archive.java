@@ -3,14 +3,14 @@ package dev.reknit.runtime.durable.history;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.StoreBackups;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.journal.CommitRecord;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreView;
 import java.io.IOException;
 import java.util.BitSet;
@@ -32,13 +32,13 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
      * @throws StoreException if the backups do not have them
      */
     public static Archive until(BackupRepository backups, String source, Moment moment, @Nullable KeyProvider keys) {
-        List<Backup> all = StoreBackups.of(backups, source);
+        List<Backup> all = backupsOf(backups, source);
         BackupRepository.StoreState state = backups.findStore(source, moment::isBefore, moment::isBehind);
         if (state == null && moment.isTime() && !all.isEmpty() && all.stream().noneMatch(moment::isBehind)) {
             state = backups.findStore(source, moment::isBefore, all.get(all.size() - 1)::equals);
         }
         if (state == null) {
-            throw StoreBackups.nowhere(
+            throw nowhere(
                     backups,
                     source,
                     moment,
@@ -53,7 +53,7 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
     public static @Nullable Archive before(
             Store store, BackupRepository backups, String source, Moment moment, @Nullable KeyProvider keys)
             throws IOException {
-        List<Backup> all = StoreBackups.of(backups, source);
+        List<Backup> all = backupsOf(backups, source);
         for (int i = all.size() - 1; i >= 0 && all.get(i).position() + 1 >= store.first(); i--) {
             BackupRepository.StoreState state = backups.findStore(source, moment::isBefore, all.get(i)::equals);
             if (state == null) {
@@ -92,9 +92,7 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
         CRC32C there = new CRC32C();
         CRC32C here = new CRC32C();
         store.read(from, (position, type, data) -> {
-            if (position <= view.durable()
-                    && type != RecordType.OBJECTS
-                    && !(type == RecordType.COMMIT && CommitRecord.read(data).has(CommitRecord.PARTLY_ERASED))) {
+            if (position <= view.durable() && isNeverRewritten(JournalRecord.read(position, type, data))) {
                 compared.set(Math.toIntExact(position - from));
                 there.update(data);
             }
@@ -105,6 +103,12 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
             }
         });
         return here.getValue() == there.getValue();
+    }
+
+    private static boolean isNeverRewritten(JournalRecord record) {
+        return record instanceof JournalRecord.Commit redo
+                ? !redo.commit().has(CommitRecord.PARTLY_ERASED)
+                : !(record instanceof JournalRecord.Directory);
     }
 
     /** The last position of the backup before the moment. */
@@ -126,5 +130,26 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
     @Override
     public void close() throws IOException {
         state.files().close();
+    }
+
+    /** Returns the backups of a store, oldest first. */
+    public static List<Backup> backupsOf(BackupRepository backups, String source) {
+        return backups.details().stream()
+                .map(BackupRepository.Details::backup)
+                .filter(each -> each.isStore() && each.source().equals(source))
+                .toList();
+    }
+
+    /** Returns the failure for a moment that the backups cannot reach. */
+    public static StoreException nowhere(BackupRepository backups, String source, Moment moment, String why) {
+        String before = backupsOf(backups, source).stream()
+                .filter(moment::isBefore)
+                .reduce((one, later) -> later)
+                .map(each -> " The last backup before is " + each.number() + ", of " + each.ended() + ".")
+                .orElse("");
+        return new StoreException(
+                "The backups in " + backups + " do not have the store of " + source + " as it was then: " + why + "."
+                        + before + " Name another time or a backup; to list them, run: reknit backups " + backups,
+                null);
     }
 }

@@ -2,12 +2,11 @@ package dev.reknit.runtime.durable.history;
 
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.RecoveryRule;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.store.Snapshot;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,17 +46,17 @@ public final class ObjectHistory {
     public record Logged(long first, long last, long base, boolean isCopy, long counts) {}
 
     /**
-     * What a state is made of: files or a packed image, then logged checkpoints, then the calls after a position.
+     * The parts of a state: a base, then logged states, then the commands after a position.
      *
-     * @param packed the entry that replaces the older records of the log; null if the state needs none
-     * @param isKnown false if a checkpoint is missing without which it cannot be told
+     * @param position of the last of the logged states, or of the base
+     * @param last the last position that counts
+     * @param isKnown false if a checkpoint is missing that the state needs
      * @param isCertain false if one is missing that may have had changes besides journaled calls
      * @param exists whether anything had been saved of the object
      */
     public record Recipe(
             ObjectHistory object,
-            @Nullable PackedObject packed,
-            List<StoredCheckpoint> files,
+            RecoveryRule.Base base,
             List<Logged> logged,
             long position,
             long last,
@@ -65,21 +64,11 @@ public final class ObjectHistory {
             boolean isCertain,
             boolean exists) {
         public boolean hasCheckpoint() {
-            return !files.isEmpty() || !logged.isEmpty() || image() != null;
+            return base.hasState() || !logged.isEmpty();
         }
 
         Recipe unknown() {
-            return new Recipe(object, packed, files, logged, position, last, false, isCertain, exists);
-        }
-
-        /** Returns the image that the state starts from, or null. */
-        public PackedObject.@Nullable Image image() {
-            return packed == null || !files.isEmpty() ? null : packed.image();
-        }
-
-        /** Returns the position of the files or the image; 0 if there are none. */
-        public long start() {
-            return ObjectHistory.start(packed, files, 0);
+            return new Recipe(object, base, logged, position, last, false, isCertain, exists);
         }
     }
 
@@ -191,8 +180,8 @@ public final class ObjectHistory {
         if (from > packed.last() || last < Math.max(packed.last(), committed)) {
             return null;
         }
-        List<StoredCheckpoint> chain = chain(from, last, counts.and(packed::continues));
-        return chain.isEmpty() && !packed.isSelfContained() ? null : recipe(packed, chain, true, last, counts, 0);
+        RecoveryRule.Base base = base(packed, from, last, counts);
+        return base.isSufficient(() -> false) ? recipe(base, true, last, counts, 0) : null;
     }
 
     /**
@@ -203,28 +192,17 @@ public final class ObjectHistory {
      */
     Recipe fromLog(long last, Predicate<Snapshot> counts, long logFrom, long compacted) {
         long from = beginning(last);
-        List<StoredCheckpoint> chain = chain(from, last, counts);
-        boolean hasBase =
-                chain.isEmpty() ? hasBeginning(from, logFrom) : start(null, chain, from) >= Math.min(compacted, last);
-        return recipe(null, chain, hasBase, last, counts, logFrom);
-    }
-
-    private static long start(@Nullable PackedObject packed, List<StoredCheckpoint> chain, long otherwise) {
-        if (!chain.isEmpty()) {
-            return chain.get(chain.size() - 1).position();
-        }
-        return packed != null && packed.image() != null ? packed.floor() : otherwise;
+        RecoveryRule.Base base = base(null, from, last, counts);
+        boolean hasBase = base.isSufficient(() -> hasBeginning(from, logFrom))
+                && (!base.hasState() || base.position() >= Math.min(compacted, last));
+        return recipe(base, hasBase, last, counts, logFrom);
     }
 
     private Recipe recipe(
-            @Nullable PackedObject packed,
-            List<StoredCheckpoint> chain,
-            boolean hasBase,
-            long last,
-            Predicate<Snapshot> counts,
-            long recordsFrom) {
+            RecoveryRule.Base base, boolean hasBase, long last, Predicate<Snapshot> counts, long recordsFrom) {
         long from = beginning(last);
-        long position = start(packed, chain, from);
+        PackedObject packed = base.packed();
+        long position = base.hasState() ? base.position() : from;
         boolean isKnown = hasBase;
         long certainUntil = position;
         List<Logged> used = new ArrayList<>();
@@ -232,11 +210,12 @@ public final class ObjectHistory {
             if (each.first() < recordsFrom || each.counts() > last || !isTrue(each.last(), last)) {
                 continue;
             }
-            if (each.base() == 0) {
+            RecoveryRule.Step step = RecoveryRule.Step.of(each.base(), position);
+            if (step == RecoveryRule.Step.REPLACE) {
                 used.clear();
                 certainUntil = each.last();
                 isKnown = true;
-            } else if (each.base() > position) {
+            } else if (step == RecoveryRule.Step.GAP) {
                 isKnown = false;
             }
             used.add(each);
@@ -246,11 +225,11 @@ public final class ObjectHistory {
                 || position > from
                 || !births.subSet(from, true, last, true).isEmpty()
                 || !entries.subMap(from, true, last, true).isEmpty();
-        long newestFile = !chain.isEmpty() ? chain.get(chain.size() - 1).number() : packed == null ? 0 : packed.file();
+        StoredCheckpoint file = base.file();
+        long newestFile = file != null ? file.number() : packed == null ? 0 : packed.file();
         return new Recipe(
                 this,
-                packed,
-                chain,
+                base,
                 used,
                 position,
                 last,
@@ -259,25 +238,15 @@ public final class ObjectHistory {
                 exists);
     }
 
-    /** The newest file that counts, behind those that it builds on. */
-    private List<StoredCheckpoint> chain(long from, long last, Predicate<Snapshot> counts) {
-        for (StoredCheckpoint newest : files.descendingMap().values()) {
-            if (newest.position() >= from
-                    && newest.position() <= last
-                    && counts.test(newest.snapshot())
-                    && isTrue(newest.position(), last)) {
-                Deque<StoredCheckpoint> chain = new ArrayDeque<>();
-                for (StoredCheckpoint each = newest;
-                        each != null && each.position() >= from;
-                        each = files.get(each.header().base())) {
-                    chain.push(each);
-                }
-                if (chain.element().header().isFull()) {
-                    return List.copyOf(chain);
-                }
-            }
-        }
-        return List.of();
+    private RecoveryRule.Base base(@Nullable PackedObject packed, long from, long last, Predicate<Snapshot> counts) {
+        List<StoredCheckpoint> sinceCreation = files.descendingMap().values().stream()
+                .filter(each -> each.position() >= from)
+                .toList();
+        return RecoveryRule.base(
+                sinceCreation,
+                packed,
+                each -> each.position() <= last && counts.test(each.snapshot()) && isTrue(each.position(), last),
+                any -> true);
     }
 
     private boolean isTrue(long position, long last) {

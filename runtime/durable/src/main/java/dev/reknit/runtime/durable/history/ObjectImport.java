@@ -11,6 +11,7 @@ import dev.reknit.runtime.journal.JournaledMethods;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.KeyProvider;
@@ -80,8 +81,8 @@ public final class ObjectImport {
             store.read(
                     Math.max(store.first(), begunAt),
                     (position, type, data) -> isWritten.set(position > begunAt
-                            && type == RecordType.UNIT
-                            && UnitRecord.read(data).method().equals(ENDS)));
+                            && JournalRecord.read(position, type, data) instanceof JournalRecord.Unit outcome
+                            && outcome.unit().method().equals(ENDS)));
             if (!isWritten.get()) {
                 return List.of();
             }
@@ -164,8 +165,8 @@ public final class ObjectImport {
         }
         Map<Long, Long> moved = new HashMap<>();
         state.calls((position, type, data) -> {
-            data.position(Long.BYTES);
-            if (type != RecordType.ABORT) {
+            if (!(JournalRecord.read(position, type, data) instanceof JournalRecord.Abort abort)) {
+                data.position(Long.BYTES);
                 moved.put(
                         position,
                         store.append(
@@ -174,7 +175,7 @@ public final class ObjectImport {
                                 Durability.ASYNC));
                 return;
             }
-            Long call = moved.get(data.getLong());
+            Long call = moved.get(abort.target());
             if (call != null) {
                 journal.abort(call);
             }

@@ -2,13 +2,11 @@ package dev.reknit.runtime.durable.history;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.format.EncodedRecords;
-import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
+import dev.reknit.runtime.durable.format.LoggedState;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.CommitRecord;
-import dev.reknit.runtime.journal.LoggedPart;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,98 +14,102 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A state that an object had, in memory and still encoded: the records of a checkpoint, and the calls behind it. */
+/** A past state of an object, in memory and still encoded: the records of its objects, and the commands after them. */
 public final class PastState {
-    private final Recipe recipe;
+    private final ObjectHistory.Recipe recipe;
+
+    /** The logged states that the recipe includes and that are not read yet. */
     private final Deque<ObjectHistory.Logged> ahead;
+
+    private final LoggedState.Parts parts = new LoggedState.Parts();
     private final List<Value> values = new ArrayList<>();
-    private final List<Call> calls = new ArrayList<>();
+    private final List<Command> commands = new ArrayList<>();
     private @Nullable CheckpointHeader header;
 
-    private record Value(int type, ByteArrayOutputStream bytes) {}
+    private record Value(int type, byte[] bytes) {}
 
-    /** A declaration, a call, or the mark that one did not happen. */
-    private record Call(long position, int type, ByteBuffer data) {}
+    /** A declaration, a call, or the abort of one. */
+    private record Command(long position, int type, ByteBuffer data) {}
 
-    PastState(Recipe recipe) {
+    PastState(ObjectHistory.Recipe recipe) {
         this.recipe = recipe;
         this.ahead = new ArrayDeque<>(recipe.logged());
-        PackedObject.Image image = recipe.image();
+        PackedObject.Image image = recipe.base().image();
         if (image != null) {
             header = new CheckpointHeader(recipe.object().identity(), 0, image.hash(), image.root(), 0, false, 0, 0);
-            image.forEach((type, bytes) -> take(false, false, type, ByteBuffer.wrap(bytes)));
+            image.forEach(this::add);
         }
     }
 
+    /** Takes a record of one of the files, which are read oldest first. */
     void readFile(long number, int type, ByteBuffer data) {
-        take(number == 1, false, type, data);
+        if (number == 1) {
+            header = CheckpointHeader.read(data);
+        } else {
+            add(type, copy(data));
+        }
     }
 
-    /** Takes the records that its pack carries, which follow the files and precede the log. */
+    /** Takes the records that its pack carries, which follow the files and precede the journal. */
     void readCarried() {
-        PackedObject packed = recipe.packed();
+        PackedObject packed = recipe.base().packed();
         if (packed != null) {
             packed.read(0, (position, type, data) -> {
-                if (type == RecordType.COMMIT) {
-                    CommitRecord.read(data).sections().forEach(each -> readCommit(position, each));
+                JournalRecord record = JournalRecord.read(position, type, data);
+                if (record instanceof JournalRecord.Commit redo) {
+                    redo.commit().sections().forEach(each -> readCommit(position, each));
                 } else {
-                    readLog(position, type, data);
+                    readLog(record, type, data);
                 }
             });
         }
     }
 
-    /** Returns false for a position of the log that its pack replaces. */
+    /** Returns false for a position of the journal that its pack replaces. */
     boolean needsLogAt(long position) {
-        return recipe.packed() == null || position > recipe.packed().last();
+        PackedObject packed = recipe.base().packed();
+        return packed == null || position > packed.last();
     }
 
-    /** Takes what it needs of the object's records. */
-    void readLog(long position, int type, ByteBuffer data) {
-        if (type != RecordType.CHECKPOINT) {
+    /** Takes a record of the object other than a commit, if the state includes it. */
+    void readLog(JournalRecord record, int type, ByteBuffer data) {
+        long position = record.position();
+        if (!(record instanceof JournalRecord.CheckpointPart part)) {
             if (position > recipe.position() && position <= recipe.last()) {
-                calls.add(new Call(position, type, ByteBuffer.wrap(bytes(data))));
+                commands.add(new Command(position, type, ByteBuffer.wrap(copy(data))));
             }
         } else if (!ahead.isEmpty() && position >= ahead.element().first()) {
-            LoggedPart part = LoggedPart.read(data);
-            take(part.isFirst(), part.goesOn(), part.type(), data);
-            if (part.isLast()) {
-                ahead.remove();
+            LoggedState whole = parts.add(part);
+            if (whole != null) {
+                apply(whole);
             }
         }
     }
 
-    /** Takes the object's section of a redo record, if the state includes it. */
+    /** Takes the object's section of a commit, if the state includes it. */
     void readCommit(long position, CommitRecord.Section section) {
-        if (ahead.isEmpty() || position != ahead.element().first()) {
-            return;
+        if (!ahead.isEmpty() && position == ahead.element().first()) {
+            apply(LoggedState.of(position, section));
         }
+    }
+
+    private void apply(LoggedState next) {
         ahead.remove();
         header = new CheckpointHeader(
-                object().identity(), section.object(), section.hash(), section.root(), section.base(), false, 0, 0);
+                object().identity(), next.object(), next.hash(), next.root(), next.base(), false, 0, 0);
         if (header.isFull()) {
             values.clear();
         }
-        section.forEach((type, bytes, length) -> take(false, false, type, ByteBuffer.wrap(bytes)));
+        next.records().accept(this::add);
     }
 
-    private void take(boolean isHeader, boolean goesOn, int type, ByteBuffer data) {
-        if (isHeader) {
-            header = CheckpointHeader.read(data);
-            if (header.isFull()) {
-                values.clear();
-            }
-            return;
-        }
-        if (!goesOn) {
-            values.add(new Value(type, new ByteArrayOutputStream()));
-        }
-        values.get(values.size() - 1).bytes().writeBytes(bytes(data));
+    private void add(int type, byte[] bytes) {
+        values.add(new Value(type, bytes));
     }
 
-    private static byte[] bytes(ByteBuffer data) {
+    private static byte[] copy(ByteBuffer data) {
         byte[] bytes = new byte[data.remaining()];
-        data.get(bytes);
+        data.get(data.position(), bytes);
         return bytes;
     }
 
@@ -115,13 +117,14 @@ public final class PastState {
         return recipe.object();
     }
 
-    /** Null if the calls begin with what the constructor makes. */
+    /** Returns null if the commands start from the constructed state. */
     public @Nullable CheckpointHeader header() {
         return header;
     }
 
+    /** Passes on the records of its objects, each in an array of its own. */
     public void values(EncodedRecords.Taker to) {
-        values.forEach(each -> to.take(each.type(), each.bytes().toByteArray()));
+        values.forEach(each -> to.take(each.type(), each.bytes().clone()));
     }
 
     /** Counts the values that are calls, which a cluster had logged after the state. */
@@ -131,7 +134,9 @@ public final class PastState {
                 .count();
     }
 
+    /** Passes on the declarations, calls and aborts after the values. */
     public void calls(RecordReader to) {
-        calls.forEach(each -> to.read(each.position(), each.type(), each.data().duplicate()));
+        commands.forEach(
+                each -> to.read(each.position(), each.type(), each.data().duplicate()));
     }
 }

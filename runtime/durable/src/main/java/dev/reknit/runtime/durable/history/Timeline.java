@@ -5,6 +5,7 @@ import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.format.CheckpointStamp;
+import dev.reknit.runtime.durable.format.DirectoryItem;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.pack.Pack;
@@ -13,14 +14,13 @@ import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.LoggedPart;
-import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -90,11 +90,13 @@ public final class Timeline {
         this.packs = new BasePacks(stores.get(0), finder);
         packs.names().forEach((number, identity) -> object(identity, number));
         // Calls stand in the order in which they returned, with the times when they began.
-        read(0, (position, type, data) -> {
+        read(0, record -> {
+            long position = record.position();
             if (given.isEmpty() || position <= from) {
-                finder.read(position, type, data.duplicate());
+                finder.read(record);
             }
-            long millis = note(position, type, data);
+            note(record);
+            long millis = CheckpointStamp.millisOf(record);
             firstTimed = millis == 0 ? firstTimed : Math.min(firstTimed, position);
             if (moment.isTime()
                     && position > from
@@ -126,45 +128,32 @@ public final class Timeline {
         }
     }
 
-    /** Gives the time of the record; 0 if it has none. */
-    private long note(long position, int type, ByteBuffer data) {
-        long millis = RecordType.millis(type, data);
-        switch (type) {
-            case RecordType.DECLARATION -> {
-                Declaration declaration = Declaration.read(data);
-                ObjectHistory object =
-                        object(new Identity(declaration.name(), declaration.key()), declaration.objectAt(position));
-                if (declaration.object() == 0) {
-                    object.born(position);
-                }
+    /** Commands are not indexed: they are read once it is known which are needed. */
+    private void note(JournalRecord record) {
+        long position = record.position();
+        if (record instanceof JournalRecord.Commit redo) {
+            noteCommit(position, redo.commit());
+        } else if (record instanceof JournalRecord.Declared declared) {
+            Declaration declaration = declared.declaration();
+            ObjectHistory object = object(new Identity(declaration.name(), declaration.key()), declared.object());
+            if (declared.isCreation()) {
+                object.born(position);
             }
-            case RecordType.CHECKPOINT -> {
-                LoggedPart part = LoggedPart.read(data);
-                if (part.isFirst()) {
-                    object(CheckpointHeader.read(data.duplicate()).identity(), part.object());
-                }
-                millis = notePart(
-                        position, part, data, whole -> find(part.object()).ifPresent(it -> it.add(whole)));
+        } else if (record instanceof JournalRecord.CheckpointPart part) {
+            if (part.part().isFirst()) {
+                object(CheckpointHeader.read(part.data().duplicate()).identity(), part.object());
             }
-            case RecordType.COMMIT -> noteCommit(position, CommitRecord.read(data));
-            case RecordType.ABORT -> find(data.getLong()).ifPresent(object -> object.aborted(data.getLong(), position));
-            case RecordType.OBJECTS -> {
-                millis = CheckpointDirectory.removedMillis(data.duplicate());
-                CheckpointDirectory.forEach(data, (identity, entry) -> noteEntry(position, identity, entry));
+            notePart(part, whole -> find(part.object()).ifPresent(it -> it.add(whole)));
+        } else if (record instanceof JournalRecord.Abort abort) {
+            find(abort.object()).ifPresent(object -> object.aborted(abort.target(), position));
+        } else if (record instanceof JournalRecord.Unit outcome
+                && outcome.unit().kind().isKept()) {
+            for (UnitRecord.Part each : outcome.unit().parts()) {
+                find(each.object()).ifPresent(object -> object.decided(each.position(), position));
             }
-            case RecordType.UNIT -> {
-                UnitRecord unit = UnitRecord.read(data);
-                if (unit.kind().isKept()) {
-                    unit.parts()
-                            .forEach(part ->
-                                    find(part.object()).ifPresent(object -> object.decided(part.position(), position)));
-                }
-            }
-            default -> {
-                // Calls are read when it is known which are needed.
-            }
+        } else {
+            DirectoryItem.in(record).forEach(each -> noteEntry(position, each.identity(), each.entry()));
         }
-        return millis;
     }
 
     private void noteCommit(long position, CommitRecord commit) {
@@ -183,31 +172,31 @@ public final class Timeline {
                 position, position, section.base(), commit.has(CommitRecord.BEFORE_FILE), position);
     }
 
-    private void noteCarried(ObjectHistory object, long position, int type, ByteBuffer data) {
-        if (type == RecordType.COMMIT) {
-            CommitRecord commit = CommitRecord.read(data);
-            commit.sections().forEach(each -> object.addCarried(logged(position, commit, each)));
-        } else if (type == RecordType.CHECKPOINT) {
-            long unused = notePart(position, LoggedPart.read(data), data, object::addCarried);
-        } else if (type == RecordType.ABORT) {
-            object.aborted(data.getLong(data.position() + Long.BYTES), position);
+    private void noteCarried(ObjectHistory object, JournalRecord record) {
+        if (record instanceof JournalRecord.Commit redo) {
+            redo.commit().sections().forEach(each -> object.addCarried(logged(redo.position(), redo.commit(), each)));
+        } else if (record instanceof JournalRecord.CheckpointPart part) {
+            notePart(part, object::addCarried);
+        } else if (record instanceof JournalRecord.Abort abort) {
+            object.aborted(abort.target(), abort.position());
         }
     }
 
-    private long notePart(long position, LoggedPart part, ByteBuffer data, Consumer<ObjectHistory.Logged> whole) {
-        long millis = 0;
+    private void notePart(JournalRecord.CheckpointPart record, Consumer<ObjectHistory.Logged> whole) {
+        long position = record.position();
+        LoggedPart part = record.part();
         if (part.isFirst()) {
-            CheckpointHeader header = CheckpointHeader.read(data);
-            CheckpointStamp stamp = CheckpointStamp.read(data);
-            begun.put(part.object(), new ObjectHistory.Logged(position, 0, header.base(), stamp.isCopy(), 0));
-            millis = stamp.millis();
+            long base = CheckpointHeader.read(record.data().duplicate()).base();
+            begun.put(
+                    part.object(),
+                    new ObjectHistory.Logged(
+                            position, 0, base, CheckpointStamp.of(record).isCopy(), 0));
         }
         ObjectHistory.Logged first = part.isLast() ? begun.remove(part.object()) : null;
         if (first != null) {
             long counts = part.ofUnit() ? Long.MAX_VALUE : position;
             whole.accept(new ObjectHistory.Logged(first.first(), position, first.base(), first.isCopy(), counts));
         }
-        return millis;
     }
 
     private void noteEntry(long position, Identity identity, CheckpointDirectory.@Nullable Entry entry) {
@@ -240,7 +229,11 @@ public final class Timeline {
         return Optional.ofNullable(byNumber.get(number));
     }
 
-    private void read(long from, RecordReader reader) {
+    private void read(long from, Consumer<JournalRecord> to) {
+        readEncoded(from, JournalRecord.reader(to));
+    }
+
+    private void readEncoded(long from, RecordReader reader) {
         long next = from;
         for (Store each : stores) {
             long end = each.durable();
@@ -291,7 +284,10 @@ public final class Timeline {
         long logFrom = stores.get(0).first();
         boolean isPruned = logFrom > 1 && until < (time.equals(Instant.MAX) ? logFrom - 1 : firstTimed);
         // That the log has its creation proves nothing then: an earlier object with its key may have been removed.
-        return isPruned && packs.isAny() && !recipe.hasCheckpoint() && recipe.packed() == null
+        return isPruned
+                        && packs.isAny()
+                        && !recipe.hasCheckpoint()
+                        && recipe.base().packed() == null
                 ? recipe.unknown()
                 : recipe;
     }
@@ -315,7 +311,7 @@ public final class Timeline {
         if (packed.number() != 0) {
             object.numbers().add(packed.number());
         }
-        packed.read(0, (position, type, data) -> noteCarried(object, position, type, data));
+        packed.read(0, JournalRecord.reader(record -> noteCarried(object, record)));
         Recipe recipe =
                 Instant.ofEpochMilli(packed.millis()).isAfter(time) ? null : object.fromPack(packed, until, counts);
         return recipe != null ? recipe : object.fromLog(until, counts, logFrom, Math.min(packed.last(), logFrom - 1));
@@ -333,8 +329,8 @@ public final class Timeline {
     public Timeline includingPartnersOf(Identity identity) {
         Set<Long> numbers = of(identity).object().numbers();
         boolean[] any = {false};
-        read(last + 1, (position, type, data) -> {
-            UnitRecord unit = unit(position, type, data);
+        read(last + 1, record -> {
+            UnitRecord unit = unit(record);
             any[0] |= unit != null
                     && unit.parts().size() > 1
                     && unit.parts().stream().anyMatch(each -> numbers.contains(each.object()));
@@ -359,8 +355,8 @@ public final class Timeline {
         }
         Map<ObjectHistory, Recipe> going =
                 new LinkedHashMap<>(Map.of(object(identity, packed == null ? 0 : packed.number()), of(identity)));
-        read(last + 1, (position, type, data) -> {
-            UnitRecord unit = unit(position, type, data);
+        read(last + 1, record -> {
+            UnitRecord unit = unit(record);
             if (unit == null
                     || !unit.kind().isKept()
                     || unit.parts().stream().noneMatch(each -> going.containsKey(byNumber.get(each.object())))) {
@@ -373,7 +369,8 @@ public final class Timeline {
                 ObjectHistory partner = find(each.object())
                         .or(() -> findPacked(each.object()))
                         .orElseThrow(() -> bound(identity, unit, "an object that was deleted"));
-                going.computeIfAbsent(partner, any -> recipe(partner, position - 1, Instant.MAX, file -> true));
+                going.computeIfAbsent(
+                        partner, any -> recipe(partner, record.position() - 1, Instant.MAX, file -> true));
             }
         });
         return List.copyOf(going.values());
@@ -388,13 +385,13 @@ public final class Timeline {
     }
 
     /** Returns the objects that a record has changed together; null if it binds none. */
-    private static @Nullable UnitRecord unit(long position, int type, ByteBuffer data) {
-        if (type != RecordType.COMMIT) {
-            return type == RecordType.UNIT ? UnitRecord.read(data) : null;
+    private static @Nullable UnitRecord unit(JournalRecord record) {
+        if (!(record instanceof JournalRecord.Commit redo)) {
+            return record instanceof JournalRecord.Unit outcome ? outcome.unit() : null;
         }
-        CommitRecord commit = CommitRecord.read(data);
+        CommitRecord commit = redo.commit();
         List<UnitRecord.Part> parts = commit.sections().stream()
-                .map(each -> new UnitRecord.Part(each.object(), position))
+                .map(each -> new UnitRecord.Part(each.object(), record.position()))
                 .toList();
         return new UnitRecord(
                 UnitRecord.Kind.DECIDED, new UUID(0, 0), commit.millis(), commit.method(), List.of(), parts);
@@ -418,28 +415,26 @@ public final class Timeline {
         for (Recipe each : recipes) {
             PastState state = new PastState(each);
             states.put(each.object(), state);
-            each.files()
+            each.base()
+                    .files()
                     .forEach(file -> Objects.requireNonNull(places.get(file.number()))
                             .readSnapshot(file.snapshot(), state::readFile));
             state.readCarried();
             each.object().numbers().forEach(number -> numbered.put(number, state));
         }
-        read(0, (position, type, data) -> {
-            if (type == RecordType.COMMIT) {
-                for (CommitRecord.Section each : CommitRecord.read(data).sections()) {
+        readEncoded(0, (position, type, data) -> {
+            JournalRecord record = JournalRecord.read(position, type, data);
+            if (record instanceof JournalRecord.Commit redo) {
+                for (CommitRecord.Section each : redo.commit().sections()) {
                     PastState state = numbered.get(each.object());
-                    if (state != null && state.needsLogAt(position)) {
-                        state.readCommit(position, each);
+                    if (state != null && state.needsLogAt(redo.position())) {
+                        state.readCommit(redo.position(), each);
                     }
                 }
-            } else if (RecordType.isCall(type)
-                    || type == RecordType.DECLARATION
-                    || type == RecordType.ABORT
-                    || type == RecordType.CHECKPOINT) {
-                long number = data.getLong(data.position());
-                PastState state = numbered.get(number == 0 ? position : number);
-                if (state != null && state.needsLogAt(position)) {
-                    state.readLog(position, type, data);
+            } else if (record instanceof JournalRecord.OfObject own) {
+                PastState state = numbered.get(own.object());
+                if (state != null && state.needsLogAt(own.position())) {
+                    state.readLog(own, type, data);
                 }
             }
         });

@@ -2,12 +2,11 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.DirectoryItem;
+import dev.reknit.runtime.durable.format.RecordErasure;
 import dev.reknit.runtime.durable.pack.PackedObject;
-import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.Declaration;
-import dev.reknit.runtime.journal.RecordType;
-import dev.reknit.runtime.store.RecordEraser;
-import java.nio.ByteBuffer;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -15,15 +14,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes objects for good: nothing of them is in any file of the store afterwards, their names and keys included. The log says first that they are given
  * up, and who they were, so that a crash leaves either all of them or a deletion that the next opening ends. Then their checkpoints are deleted, and their
  * records in the log erased, with what it said first as the last of them. What objects with their identities write from then on is behind that, and stays.
  */
-final class Deletion implements RecordEraser {
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+final class Deletion {
 
     private final DurableStore store;
 
@@ -41,20 +38,21 @@ final class Deletion implements RecordEraser {
     void begin(Collection<Identity> all) {
         Map<Identity, Set<Long>> known = new HashMap<>();
         all.forEach(each -> known.put(each, numbers(store, each)));
-        store.store().read(store.store().first(), (position, type, data) -> {
-            if (type == RecordType.DECLARATION) {
-                Declaration declaration = Declaration.read(data);
+        store.store().read(store.store().first(), JournalRecord.reader(record -> {
+            if (record instanceof JournalRecord.Declared declared) {
+                Declaration declaration = declared.declaration();
                 Set<Long> own = known.get(new Identity(declaration.name(), declaration.key()));
                 if (own != null) {
-                    own.add(declaration.objectAt(position));
+                    own.add(declared.object());
                 }
-            } else if (type == RecordType.OBJECTS) {
-                CheckpointDirectory.forEachRemoved(
-                        data,
-                        (identity, had) ->
-                                known.getOrDefault(identity, new HashSet<>()).addAll(had));
             }
-        });
+            for (DirectoryItem each : DirectoryItem.in(record)) {
+                Set<Long> own = known.get(each.identity());
+                if (own != null && each.numbers() != null) {
+                    own.addAll(each.numbers());
+                }
+            }
+        }));
         Map<Identity, Long> positions = new HashMap<>();
         known.forEach((identity, own) ->
                 positions.put(identity, store.directory().giveUp(store.store(), Map.of(identity, own), true)));
@@ -101,28 +99,9 @@ final class Deletion implements RecordEraser {
         store.contents().deleteObsolete();
         if (!identities.isEmpty()) {
             store.context().extensions().forEach(each -> each.erase(identities.keySet()));
-            store.store().erase(this);
+            store.store().erase(RecordErasure.ofObjects(identities, numbers));
             identities.forEach((identity, position) -> store.index().removed().remove(identity.inLog(), position));
             store.directory().finished(identities.keySet());
         }
-    }
-
-    @Override
-    public @Nullable ByteBuffer remains(long position, int type, ByteBuffer data) {
-        if (type == RecordType.OBJECTS) {
-            return CheckpointDirectory.without(identities, position, data);
-        }
-        if (type == RecordType.COMMIT) {
-            return CommitRecord.erase(data, object -> position < numbers.getOrDefault(object, 0L));
-        }
-        if (type == RecordType.RUN
-                || type == RecordType.PACKS
-                || type == RecordType.UNIT
-                || type == RecordType.LIFETIMES) {
-            return null; // Nothing of an object is in them but its number.
-        }
-        long number = data.getLong(data.position());
-        Long until = numbers.get(number == 0 ? position : number);
-        return until != null && position < until ? NOTHING : null;
     }
 }

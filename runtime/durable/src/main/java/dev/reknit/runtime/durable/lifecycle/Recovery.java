@@ -3,11 +3,10 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.CheckpointHeader;
-import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.format.LoggedCheckpoints;
 import dev.reknit.runtime.durable.format.ObjectSource;
+import dev.reknit.runtime.durable.format.RecoveryRule;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.pack.PackLeases;
 import dev.reknit.runtime.durable.pack.PackedObject;
@@ -175,39 +174,35 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    /** The checkpoint that the object has got the state of; null if there is none. */
+    /** Gives the object its newest saved state. Returns the checkpoint file that this builds on, or null. */
     private @Nullable StoredCheckpoint checkpoint(ObjectSource source) {
-        List<StoredCheckpoint> newestFirst = source.files();
-        PackedObject packed = source.packed();
-        foundAny = !newestFirst.isEmpty() || packed != null || source.logged() != null;
-        for (StoredCheckpoint each : newestFirst) {
-            if (source.continues(each) && fill(source, each)) {
-                return each;
-            }
-        }
-        if (packed != null ? !packed.isSelfContained() : !hasAll(source.logged(), newestFirst)) {
+        foundAny = !source.files().isEmpty() || source.packed() != null || source.logged() != null;
+        RecoveryRule.Base base = source.base(chain -> decodeFiles(source, chain));
+        if (!source.isRecoverableFrom(base)) {
             throw new StateRecoveryException(
                     durable + " in store " + store + " cannot be recovered: it has no readable checkpoint ("
-                            + newestFirst.size()
+                            + source.files().size()
                             + " were found), and the journal does not reach back to its creation. Run \"reknit"
                             + " verify\"; restore the damaged or missing files from a copy, or reset the object"
                             + " with \"reknit repair\"",
                     null);
         }
-        clusterCalls.clear();
-        PackedObject.Image image = packed == null ? null : packed.image();
-        if (packed != null && image != null) {
+        PackedObject.Image image = base.image();
+        if (base.file() != null) {
+            durable.unsaved().volume().stateBytes(base.files().get(0).snapshot().bytes());
+        } else {
+            clusterCalls.clear();
+        }
+        if (image != null) {
             restart();
             image.forEach(this::decode);
             durable.unsaved().volume().stateBytes(image.bytes());
-            fill(readLog(source, packed.floor()), null, image.root(), image.hash());
-        } else if (source.logged() != null) {
-            LoggedCheckpoints newer = readLog(source, 0);
-            if (newer.isAny()) {
-                fill(newer, null, 0, 0);
-            }
         }
-        return null;
+        LoggedCheckpoints newer = readLog(source, base.position());
+        if (base.hasState() || newer.isAny()) {
+            fill(newer, base.file(), base.root(), base.hash());
+        }
+        return base.file();
     }
 
     private void restart() {
@@ -240,38 +235,19 @@ public final class Recovery implements ReplayListener {
         return foundAny;
     }
 
-    /** Whether the log has the object from its beginning on; also if there is nothing of it, and never was. */
-    private boolean hasAll(@Nullable LoggedObject logged, List<StoredCheckpoint> checkpoints) {
-        CheckpointDirectory.Entry entry = store.resolver().entry(durable.identity());
-        if (logged == null) {
-            return entry == null && checkpoints.isEmpty();
-        }
-        return logged.isWhole() && (entry == null || entry.number() == logged.number());
-    }
-
-    private boolean fill(ObjectSource source, StoredCheckpoint generation) {
+    /** Returns false, after reporting it, if one of the files is damaged. */
+    private boolean decodeFiles(ObjectSource source, List<StoredCheckpoint> chain) {
         clusterCalls.clear();
         restart();
-        List<StoredCheckpoint> chain = source.chain(generation);
-        if (chain == null) {
-            return false;
-        }
         for (StoredCheckpoint each : chain) {
             try {
                 source.read(each, this::decodeFromFile);
             } catch (StoreCorruptException damaged) {
                 environment.publish(new CheckpointEvent.Damaged(
-                        store.toString(),
-                        generation.snapshot().number(),
-                        each.snapshot().number(),
-                        damaged));
+                        store.toString(), chain.get(chain.size() - 1).number(), each.number(), damaged));
                 return false;
             }
         }
-
-        durable.unsaved().volume().stateBytes(chain.get(0).snapshot().bytes());
-        CheckpointHeader header = generation.header();
-        fill(readLog(source, generation.position()), generation, header.root(), header.hash());
         return true;
     }
 

@@ -1,9 +1,8 @@
 package dev.reknit.runtime.durable.pack;
 
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.DirectAccess;
 import dev.reknit.runtime.store.Flaw;
-import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
@@ -15,7 +14,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** Finds the current packs among the snapshots of a store, and the ones that are missing. For one thread. */
-public final class PackFinder implements RecordReader {
+public final class PackFinder {
     private final Store store;
     private final NavigableMap<Long, Head> heads = new TreeMap<>();
     private final List<Flaw> missing = new ArrayList<>();
@@ -73,11 +72,11 @@ public final class PackFinder implements RecordReader {
         }
     }
 
-    @Override
-    public void read(long position, int type, ByteBuffer data) {
-        if (type == RecordType.PACKS) {
-            announcedNumber = data.getLong();
-            announcedPosition = data.getLong();
+    /** Notes the pack that a record of the journal announces, if any. */
+    public void read(JournalRecord record) {
+        if (record instanceof JournalRecord.NewestPack newest) {
+            announcedNumber = newest.number();
+            announcedPosition = newest.packedUpTo();
         }
     }
 

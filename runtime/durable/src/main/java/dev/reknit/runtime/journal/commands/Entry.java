@@ -2,6 +2,7 @@ package dev.reknit.runtime.journal.commands;
 
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.Region;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -39,7 +40,7 @@ public record Entry(
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /** Writes one at the beginning of an array, as {@link #read} takes it. The caller appends the secret. */
+    /** Writes one at the beginning of an array, as {@link JournalRecord.Call} reads it. The caller appends the secret. */
     public static void write(
             byte[] to, long object, int method, RecordedInputs moment, long before, long after, int collections) {
         LONGS.set(to, 0, object);
@@ -52,28 +53,19 @@ public record Entry(
         INTS.set(to, 52, collections);
     }
 
-    static Entry read(int type, ByteBuffer from) {
-        boolean returned = type == RecordType.RETURNED;
-        long object = from.getLong();
-        int method = from.getInt();
-        long millis = from.getLong();
-        long nanos = from.getLong();
-        long seed = from.getLong();
-        long before = from.getLong();
-        long after = returned ? from.getLong() : before;
-        int collections = returned ? from.getInt() : 0;
-        UuidSecret secret = (method & RecordType.SECRET_FLAG) == 0 ? null : UuidSecret.read(from);
+    static Entry of(JournalRecord.Call call) {
+        ByteBuffer secret = call.secret();
         return new Entry(
-                object,
-                method & ~RecordType.SECRET_FLAG,
-                millis,
-                nanos,
-                seed,
-                before,
-                after,
-                collections,
-                returned,
-                secret);
+                call.object(),
+                call.method(),
+                call.millis(),
+                call.nanos(),
+                call.seed(),
+                call.hashBefore(),
+                call.hashAfter(),
+                call.collectionsHash(),
+                call.hasReturned(),
+                secret == null ? null : UuidSecret.read(secret));
     }
 
     RecordedInputs moment(@Nullable Region region) {

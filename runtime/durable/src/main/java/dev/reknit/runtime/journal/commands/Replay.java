@@ -10,11 +10,11 @@ import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.JournaledMethod;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.RecordSource;
-import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.Region;
 import dev.reknit.runtime.journal.ReplayException;
 import dev.reknit.runtime.journal.ReplayListener;
 import dev.reknit.runtime.journal.ReplayResult;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.StoreException;
 import java.nio.ByteBuffer;
@@ -104,20 +104,18 @@ public final class Replay implements RecordReader {
         if (position > logged.last()) {
             return;
         }
-        if (type == RecordType.DECLARATION) {
-            Declaration declaration = Declaration.read(data);
-            if (declaration.objectAt(position) == logged.number()) {
-                declared(declaration, data);
-            }
-        } else if (RecordType.isCall(type) && data.getLong(data.position()) == logged.number()) {
-            if (!logged.isAborted(position)) {
-                call(position, Entry.read(type, data), data);
-            }
+        JournalRecord record = JournalRecord.read(position, type, data);
+        if (record instanceof JournalRecord.Declared declared && declared.object() == logged.number()) {
+            declared(declared.declaration(), declared.classes());
+        } else if (record instanceof JournalRecord.Call call
+                && call.object() == logged.number()
+                && !logged.isAborted(position)) {
+            call(position, Entry.of(call), call.arguments());
         }
     }
 
     /** What it says of methods holds from here on; of classes it has all, or those that are new since the one before. */
-    private void declared(Declaration declaration, ByteBuffer classes) {
+    private void declared(Declaration declaration, byte[] classes) {
         runners.clear();
         for (DeclaredMethod each : declaration.methods()) {
             runners.add(EntryInvoker.of(each, journal.methods()));
@@ -127,9 +125,7 @@ public final class Replay implements RecordReader {
             isDeclared = true;
             arguments = new CallDecoding(types);
         }
-        byte[] description = new byte[classes.remaining()];
-        classes.get(description);
-        arguments.classes(description);
+        arguments.classes(classes);
     }
 
     private void call(long position, Entry entry, ByteBuffer data) {

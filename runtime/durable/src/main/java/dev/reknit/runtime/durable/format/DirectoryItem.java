@@ -1,0 +1,129 @@
+package dev.reknit.runtime.durable.format;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.journal.records.JournalRecord;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One item of a {@linkplain JournalRecord.Directory directory record}: the checkpoint files of an object, or its
+ * tombstone. This class alone knows their encoding.
+ *
+ * @param entry null for a tombstone
+ * @param numbers the numbers that the object of a tombstone had in the journal; null if the item lists none
+ * @param millis the time of a removal, in ms since 1970-01-01T00:00Z; 0 for other items
+ * @param isErasure whether all bytes of the object have to be erased
+ */
+public record DirectoryItem(
+        Identity identity,
+        CheckpointDirectory.@Nullable Entry entry,
+        @Nullable List<Long> numbers,
+        long millis,
+        boolean isErasure) {
+    private static final int TOMBSTONE = 2;
+    private static final int HAS_CHECKPOINTS = 4;
+    private static final int ERASED = 8;
+    private static final int REMOVED = 16;
+
+    /** Returns the items of a record; none if it is of another kind. */
+    public static List<DirectoryItem> in(JournalRecord record) {
+        if (!(record instanceof JournalRecord.Directory directory)) {
+            return List.of();
+        }
+        List<DirectoryItem> items = new ArrayList<>();
+        for (ByteBuffer from = directory.data().duplicate(); from.hasRemaining(); ) {
+            items.add(read(from));
+        }
+        return items;
+    }
+
+    /** Returns the data of a record without some items; null if it has none of them. */
+    public static @Nullable ByteBuffer without(JournalRecord.Directory record, Predicate<DirectoryItem> isDropped) {
+        ByteBuffer from = record.data().duplicate();
+        ByteBuffer rest = ByteBuffer.allocate(from.remaining());
+        while (from.hasRemaining()) {
+            int start = from.position();
+            if (!isDropped.test(read(from))) {
+                rest.put(from.slice(start, from.position() - start));
+            }
+        }
+        return rest.hasRemaining() ? rest.flip() : null;
+    }
+
+    /** Returns whether the object was removed or erased. Other tombstones let it start again, as for a restore. */
+    public boolean isRemoval() {
+        return numbers != null;
+    }
+
+    /** Returns whether the item only lists checkpoint files, or that there are some. */
+    public boolean listsFiles() {
+        return entry != null
+                && (!entry.checkpoints().isEmpty() || entry.formerNames().isEmpty());
+    }
+
+    private static DirectoryItem read(ByteBuffer from) {
+        int flags = from.get();
+        Identity identity = Identity.read(from, flags);
+        if ((flags & TOMBSTONE) != 0) {
+            long millis = (flags & REMOVED) == 0 ? 0 : from.getLong();
+            List<Long> numbers = (flags & (ERASED | REMOVED)) == 0 ? null : longs(from);
+            return new DirectoryItem(identity, null, numbers, millis, (flags & ERASED) != 0);
+        }
+        long number = from.getLong();
+        List<String> formerNames = new ArrayList<>();
+        for (int left = from.getInt(); left > 0; left--) {
+            formerNames.add(Identity.text(from));
+        }
+        List<Long> checkpoints = (flags & HAS_CHECKPOINTS) == 0 ? List.of() : longs(from);
+        return new DirectoryItem(
+                identity, new CheckpointDirectory.Entry(number, formerNames, checkpoints), null, 0, false);
+    }
+
+    static byte[] encodeEntry(Identity identity, CheckpointDirectory.Entry entry) {
+        int characters = identity.toString().length();
+        for (String each : entry.formerNames()) {
+            characters += each.length() + Long.BYTES;
+        }
+        int longs = 5 + entry.checkpoints().size();
+        ByteBuffer to = ByteBuffer.allocate(longs * Long.BYTES + 3 * characters);
+        to.put((byte) (identity.flag() | HAS_CHECKPOINTS));
+        identity.write(to);
+        to.putLong(entry.number());
+        to.putInt(entry.formerNames().size());
+        entry.formerNames().forEach(each -> Identity.putText(to, each));
+        putLongs(to, entry.checkpoints());
+        return Arrays.copyOf(to.array(), to.position());
+    }
+
+    static void putRemoval(ByteBuffer to, Identity identity, Collection<Long> numbers, boolean erases) {
+        to.put((byte) (identity.flag() | TOMBSTONE | (erases ? ERASED : REMOVED)));
+        identity.write(to);
+        if (!erases) {
+            to.putLong(System.currentTimeMillis());
+        }
+        putLongs(to, numbers);
+    }
+
+    static void putReset(ByteBuffer to, Identity identity) {
+        to.put((byte) (identity.flag() | TOMBSTONE));
+        identity.write(to);
+    }
+
+    private static List<Long> longs(ByteBuffer from) {
+        List<Long> longs = new ArrayList<>();
+        for (int left = from.getInt(); left > 0; left--) {
+            longs.add(from.getLong());
+        }
+        return longs;
+    }
+
+    private static void putLongs(ByteBuffer to, Collection<Long> longs) {
+        to.putInt(longs.size());
+        longs.forEach(to::putLong);
+    }
+}

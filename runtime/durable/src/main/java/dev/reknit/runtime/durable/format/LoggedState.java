@@ -1,0 +1,80 @@
+package dev.reknit.runtime.durable.format;
+
+import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.LoggedPart;
+import dev.reknit.runtime.journal.records.JournalRecord;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A state or a change of one object in the journal: a section of a commit, or a checkpoint in several parts.
+ *
+ * @param position of the commit, or of the last part
+ * @param base the position of the state that it applies to; 0 if it is a whole state
+ * @param root the number of the object in its graph
+ * @param hash of the calls that the object has logged as commands
+ * @param records passes on the encoded objects, each record in an array of its own
+ */
+public record LoggedState(
+        long position, long object, long base, long root, long hash, Consumer<EncodedRecords.Taker> records) {
+    /** Returns the changes of an inline section. They are valid as long as the commit is. */
+    public static LoggedState of(long position, CommitRecord.Section section) {
+        return new LoggedState(
+                position,
+                section.object(),
+                section.base(),
+                section.root(),
+                section.hash(),
+                to -> section.forEach((type, bytes, length) -> to.take(type, bytes)));
+    }
+
+    /** Joins the parts of the checkpoints of one object. For one thread. */
+    public static final class Parts {
+        private List<Chunked> records = new ArrayList<>(0);
+
+        /** A record of the checkpoint, which may span several parts. */
+        private record Chunked(int type, List<byte[]> chunks) {
+            byte[] bytes() {
+                if (chunks.size() == 1) {
+                    return chunks.get(0);
+                }
+                ByteArrayOutputStream all = new ByteArrayOutputStream();
+                chunks.forEach(all::writeBytes);
+                return all.toByteArray();
+            }
+        }
+
+        /** Adds the next part. Returns the checkpoint that it completes; null if more follows, or its start is pruned. */
+        public @Nullable LoggedState add(JournalRecord.CheckpointPart record) {
+            LoggedPart part = record.part();
+            if (part.isFirst()) {
+                records.clear();
+            } else if (records.isEmpty()) {
+                return null;
+            }
+            if (!part.goesOn()) {
+                records.add(new Chunked(part.type(), new ArrayList<>(1)));
+            }
+            records.get(records.size() - 1).chunks.add(record.bytes());
+            if (!part.isLast()) {
+                return null;
+            }
+            CheckpointHeader header =
+                    CheckpointHeader.read(ByteBuffer.wrap(records.get(0).bytes()));
+            List<Chunked> body = records.subList(1, records.size());
+            records = new ArrayList<>(0);
+            return new LoggedState(
+                    record.position(),
+                    part.object(),
+                    header.base(),
+                    header.root(),
+                    header.hash(),
+                    to -> body.forEach(each -> to.take(each.type, each.bytes())));
+        }
+    }
+}

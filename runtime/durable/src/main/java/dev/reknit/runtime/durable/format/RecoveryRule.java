@@ -1,0 +1,126 @@
+package dev.reknit.runtime.durable.format;
+
+import dev.reknit.runtime.durable.pack.PackedObject;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which stored data makes up the state of an object. Recovery, compaction, restores, verification and the tools
+ * all follow this rule:
+ *
+ * <ol>
+ *   <li>The {@linkplain #base base} is the newest checkpoint file that is neither superseded by the object's pack entry
+ *       nor rolled back, and whose chain of increments is readable. Without one, it is the image in the pack entry, or
+ *       else the empty state, if the journal reaches back to the object's creation.
+ *   <li>The committed states after the base follow in the order of the journal; each takes one {@link Step}.
+ *   <li>The commands after the last of those are replayed. Only the application can do that.
+ * </ol>
+ */
+public final class RecoveryRule {
+    private RecoveryRule() {}
+
+    /**
+     * The state from which the journal continues.
+     *
+     * @param files a full checkpoint and its increments, oldest first; empty if no file is usable
+     * @param packed the object's entry in a pack, or null
+     */
+    public record Base(
+            List<StoredCheckpoint> files, @Nullable PackedObject packed) {
+        /** Returns the newest of the files, or null. */
+        public @Nullable StoredCheckpoint file() {
+            return files.isEmpty() ? null : files.get(files.size() - 1);
+        }
+
+        /** Returns the image that takes the place of files, or null. */
+        public PackedObject.@Nullable Image image() {
+            return packed == null || !files.isEmpty() ? null : packed.image();
+        }
+
+        /** Returns false if the object starts from its constructor, or from a whole state in the journal. */
+        public boolean hasState() {
+            return !files.isEmpty() || image() != null;
+        }
+
+        /** Returns the position of the last record whose effect is in this state; 0 if there is no state. */
+        public long position() {
+            StoredCheckpoint file = file();
+            return file != null ? file.position() : packed != null && packed.image() != null ? packed.floor() : 0;
+        }
+
+        /** Returns the number of the object in its graph; 0 if there is no state. */
+        public long root() {
+            StoredCheckpoint file = file();
+            PackedObject.Image image = image();
+            return file != null ? file.header().root() : image != null ? image.root() : 0;
+        }
+
+        /** Returns the hash of the commands that the state includes. */
+        public long hash() {
+            StoredCheckpoint file = file();
+            PackedObject.Image image = image();
+            return file != null ? file.header().hash() : image != null ? image.hash() : 0;
+        }
+
+        /** Returns whether the object can be recovered from here; the argument counts only without a file or entry. */
+        public boolean isSufficient(BooleanSupplier journalHasCreation) {
+            return !files.isEmpty() || (packed != null ? packed.isSelfContained() : journalHasCreation.getAsBoolean());
+        }
+    }
+
+    /**
+     * Chooses the base of an object.
+     *
+     * @param newestFirst its checkpoint files
+     * @param isValid whether a file belongs to the wanted moment, and has no change that was rolled back
+     * @param isReadable tries a chain of files; it is not called again once it has returned true
+     */
+    public static Base base(
+            List<StoredCheckpoint> newestFirst,
+            @Nullable PackedObject packed,
+            Predicate<StoredCheckpoint> isValid,
+            Predicate<List<StoredCheckpoint>> isReadable) {
+        for (StoredCheckpoint each : newestFirst) {
+            if ((packed == null || packed.continues(each.snapshot())) && isValid.test(each)) {
+                List<StoredCheckpoint> chain = chain(newestFirst, each);
+                if (chain != null && isReadable.test(chain)) {
+                    return new Base(chain, packed);
+                }
+            }
+        }
+        return new Base(List.of(), packed);
+    }
+
+    /** Returns the full checkpoint that a file builds on, the increments between, and the file; null if one is missing. */
+    public static @Nullable List<StoredCheckpoint> chain(List<StoredCheckpoint> newestFirst, StoredCheckpoint last) {
+        List<StoredCheckpoint> chain = new ArrayList<>(List.of(last));
+        long base = last.header().base();
+        for (int i = 0; i < newestFirst.size() && base != 0; i++) {
+            if (newestFirst.get(i).number() == base) {
+                chain.add(newestFirst.get(i));
+                base = newestFirst.get(i).header().base();
+            }
+        }
+        Collections.reverse(chain);
+        return base == 0 ? chain : null;
+    }
+
+    /** The effect of a {@link LoggedState} on the state that precedes it. */
+    public enum Step {
+        /** It is a whole state, which replaces the earlier one and closes any gap. */
+        REPLACE,
+        /** It has all changes since a position that the state has reached. */
+        APPLY,
+        /** It builds on a later state than the one reached, so a checkpoint is damaged or missing. */
+        GAP;
+
+        /** Returns the step of a logged state with the given base, for a state that has reached a position. */
+        public static Step of(long base, long reached) {
+            return base == 0 ? REPLACE : base <= reached ? APPLY : GAP;
+        }
+    }
+}

@@ -1,0 +1,255 @@
+package dev.reknit.runtime.journal.records;
+
+import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.Declaration;
+import dev.reknit.runtime.journal.LoggedPart;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.store.RecordReader;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A decoded record of a journal. Recovery, compaction, restores and the tools all read records through this type.
+ *
+ * <p>A record is a view: it shares the bytes that it was read from, and is valid only as long as those are, which is
+ * usually until the {@link RecordReader} returns. Fields that are costly to decode are decoded on request.
+ */
+public sealed interface JournalRecord {
+    /** Decodes a record. Neither this method nor the record changes the position of the buffer. */
+    static JournalRecord read(long position, int type, ByteBuffer data) {
+        int at = data.position();
+        return switch (type) {
+            case RecordType.DECLARATION -> new Declared(position, data);
+            case RecordType.CALL, RecordType.RETURNED -> new Call(position, type == RecordType.RETURNED, data);
+            case RecordType.ABORT -> new Abort(position, data.getLong(at), data.getLong(at + Long.BYTES));
+            case RecordType.RUN ->
+                new Run(position, data.get(at) != 0, data.getLong(at + 1), data.getLong(at + 1 + Long.BYTES));
+            case RecordType.OBJECTS -> new Directory(position, data);
+            case RecordType.CHECKPOINT -> {
+                ByteBuffer rest = data.duplicate();
+                yield new CheckpointPart(position, LoggedPart.read(rest), rest);
+            }
+            case RecordType.UNIT -> new Unit(position, UnitRecord.read(data.duplicate()));
+            case RecordType.COMMIT -> new Commit(position, CommitRecord.read(data));
+            case RecordType.PACKS -> new NewestPack(position, data.getLong(at), data.getLong(at + Long.BYTES));
+            default -> new Other(position, type);
+        };
+    }
+
+    /** Returns a reader that decodes each record and passes it on. */
+    static RecordReader reader(Consumer<JournalRecord> to) {
+        return (position, type, data) -> to.accept(read(position, type, data));
+    }
+
+    long position();
+
+    /** Returns the time of a call, commit or transaction, in ms since 1970-01-01T00:00Z; 0 for other records. */
+    default long millis() {
+        return 0;
+    }
+
+    /** Returns the numbers of the objects on which this record completes a journaled or atomic call. */
+    default LongStream calledObjects() {
+        return LongStream.empty();
+    }
+
+    /** A record that belongs to exactly one object. */
+    sealed interface OfObject extends JournalRecord {
+        /** Returns the number of that object. */
+        long object();
+    }
+
+    /** Names an object, and the methods and classes that its later calls refer to by number. */
+    record Declared(long position, ByteBuffer data) implements OfObject {
+        @Override
+        public long object() {
+            long number = data.getLong(data.position());
+            return number == 0 ? position : number;
+        }
+
+        /** Returns whether this is the first record of the object, whose position becomes its number. */
+        public boolean isCreation() {
+            return object() == position;
+        }
+
+        public Declaration declaration() {
+            return Declaration.read(data.duplicate());
+        }
+
+        /** Returns the descriptions of the classes of arguments. */
+        public byte[] classes() {
+            ByteBuffer rest = data.duplicate();
+            Declaration.read(rest);
+            return bytes(rest);
+        }
+    }
+
+    /**
+     * A call that was logged as a command.
+     *
+     * @param hasReturned false for the calls of older stores, which were logged before they ran
+     */
+    record Call(long position, boolean hasReturned, ByteBuffer data) implements OfObject {
+        private static final int METHOD = 8;
+        private static final int MILLIS = 12;
+        private static final int NANOS = 20;
+        private static final int SEED = 28;
+        private static final int HASH_BEFORE = 36;
+        private static final int HASH_AFTER = 44;
+        private static final int COLLECTIONS = 52;
+        private static final int SECRET = 56;
+
+        @Override
+        public long object() {
+            return longAt(0);
+        }
+
+        /** Returns the number of the method in the last declaration of the object. */
+        public int method() {
+            return intAt(METHOD) & ~RecordType.SECRET_FLAG;
+        }
+
+        @Override
+        public long millis() {
+            return longAt(MILLIS);
+        }
+
+        /** Returns the time of the call by {@link System#nanoTime}. */
+        public long nanos() {
+            return longAt(NANOS);
+        }
+
+        /** Returns the seed of the call's randomness. */
+        public long seed() {
+            return longAt(SEED);
+        }
+
+        /** Returns the hash of the effects of the earlier calls on the object. */
+        public long hashBefore() {
+            return longAt(HASH_BEFORE);
+        }
+
+        /** Returns the same hash with this call included, if that was known when it was logged. */
+        public long hashAfter() {
+            return longAt(hasReturned ? HASH_AFTER : HASH_BEFORE);
+        }
+
+        /** Returns the hash of the call's changes to collections; 0 if it is unknown. */
+        public int collectionsHash() {
+            return hasReturned ? intAt(COLLECTIONS) : 0;
+        }
+
+        /** Returns the secret from which the call's UUIDs are derived; null if it has none. */
+        public @Nullable ByteBuffer secret() {
+            return hasSecret() ? data.slice(data.position() + fixedBytes(), RecordType.SECRET_BYTES) : null;
+        }
+
+        /** Returns the arguments. In a call that has returned, their references into the state precede them. */
+        public ByteBuffer arguments() {
+            return data.duplicate()
+                    .position(data.position() + fixedBytes() + (hasSecret() ? RecordType.SECRET_BYTES : 0));
+        }
+
+        @Override
+        public LongStream calledObjects() {
+            return LongStream.of(object());
+        }
+
+        private boolean hasSecret() {
+            return (intAt(METHOD) & RecordType.SECRET_FLAG) != 0;
+        }
+
+        private int fixedBytes() {
+            return hasReturned ? SECRET : HASH_AFTER;
+        }
+
+        private int intAt(int offset) {
+            return data.getInt(data.position() + offset);
+        }
+
+        private long longAt(int offset) {
+            return data.getLong(data.position() + offset);
+        }
+    }
+
+    /**
+     * Voids an earlier record that was rolled back.
+     *
+     * @param target the position of a call, or of the last part of a checkpoint
+     */
+    record Abort(long position, long object, long target) implements OfObject {}
+
+    /** A part of a checkpoint that was written to the journal. */
+    record CheckpointPart(long position, LoggedPart part, ByteBuffer data) implements OfObject {
+        @Override
+        public long object() {
+            return part.object();
+        }
+
+        /** Returns a copy of the data. */
+        public byte[] bytes() {
+            return JournalRecord.bytes(data);
+        }
+    }
+
+    /** The changes of one call. */
+    record Commit(long position, CommitRecord commit) implements JournalRecord {
+        @Override
+        public long millis() {
+            return commit.millis();
+        }
+
+        @Override
+        public LongStream calledObjects() {
+            return commit.isOfCall()
+                    ? commit.sections().stream().mapToLong(CommitRecord.Section::object)
+                    : LongStream.empty();
+        }
+    }
+
+    /** The outcome of a transaction whose changes are in earlier checkpoints. */
+    record Unit(long position, UnitRecord unit) implements JournalRecord {
+        @Override
+        public long millis() {
+            return unit.millis();
+        }
+
+        @Override
+        public LongStream calledObjects() {
+            return unit.kind().isKept()
+                    ? unit.parts().stream().mapToLong(UnitRecord.Part::object).distinct()
+                    : LongStream.empty();
+        }
+    }
+
+    /** The checkpoint files of some objects, or their tombstones. The layer that writes those files decodes it. */
+    record Directory(long position, ByteBuffer data) implements JournalRecord {}
+
+    /**
+     * The start or the clean end of a run of the application.
+     *
+     * @param failures how many earlier runs did not end cleanly
+     * @param runMillis how long all runs have taken so far
+     */
+    record Run(long position, boolean isStart, long failures, long runMillis) implements JournalRecord {}
+
+    /**
+     * Names the newest pack, so that its loss is detected.
+     *
+     * @param number of its snapshot; 0 for none
+     * @param packedUpTo the position up to which the packs replace the journal
+     */
+    record NewestPack(long position, long number, long packedUpTo) implements JournalRecord {}
+
+    /** A record that says nothing about objects: of another part of the runtime, or of a later version. */
+    record Other(long position, int type) implements JournalRecord {}
+
+    private static byte[] bytes(ByteBuffer data) {
+        byte[] bytes = new byte[data.remaining()];
+        data.get(data.position(), bytes);
+        return bytes;
+    }
+}
