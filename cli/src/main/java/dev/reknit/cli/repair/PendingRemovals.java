@@ -3,7 +3,9 @@ package dev.reknit.cli.repair;
 import dev.reknit.cli.location.GivenKeys;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.DirectoryItem;
 import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -55,8 +58,10 @@ public final class PendingRemovals {
     public Map<Identity, Long> read() {
         Map<Identity, Long> removals = new HashMap<>();
         try (StoreView view = StoreView.of(new TemporaryJournal(folder), new GivenKeys(settings.keys()))) {
-            view.readAll((position, type, data) -> CheckpointDirectory.forEachRemoved(
-                    data, (identity, original) -> removals.put(identity, original.get(0))));
+            view.readAll(JournalRecord.reader(record -> DirectoryItem.in(record)
+                    .forEach(each -> removals.put(
+                            each.identity(),
+                            Objects.requireNonNull(each.numbers()).get(0)))));
         }
         return removals;
     }
