@@ -8,22 +8,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How many extra attempts, retries and hedges together, the methods that name it may make: in any ten seconds, at most
- * a share of the calls made in them, and a floor that is granted however few calls there are. When a server fails
- * for all its clients, retries without a budget multiply the load on it just then; with one the load rises by
- * the share at most [1].
+ * A retry budget: a limit on the extra attempts, retries and hedges together, of the methods that share it. In any ten
+ * seconds, it allows a fraction of the calls made in that time, plus a floor that does not depend on the calls. When a
+ * server fails for all its clients, unlimited retries multiply its load at the worst moment; with a budget, the load
+ * rises by at most that fraction [1].
  *
- * <p>A call is counted by one striped adder, and no clock is read. Only who asks for an extra attempt looks at the
- * time: calls made since the last look are put into the tenths of the window that they fell into, evenly. So
- * with a look at least every second the window is exact to a second; after a longer pause, calls count as if
- * they had come evenly since.
+ * <p>A call increments one striped adder, and reads no clock. Only a request for an extra attempt reads the time, and
+ * spreads the calls since the previous request evenly over the one-second buckets between the two. So the window is
+ * accurate to a second if there is a request at least every second; after a longer pause, the calls are assumed to have
+ * arrived evenly.
  *
- * <p>Where the methods that share a budget grant it different numbers, the smaller ones hold. Safe for use by several
- * threads.
+ * <p>If the methods that share a budget configure different numbers, the smaller ones apply. Thread-safe.
  *
  * <ol>
  *   <li>Beyer et al., <cite>Site Reliability Engineering</cite>, chapter 21, "Handling Overload", 2016; and Twitter
- *       Finagle's {@code RetryBudget}, from which the form, a share and a floor over ten seconds, is taken.
+ *       Finagle's {@code RetryBudget}, the source of the fraction and floor over ten seconds.
  * </ol>
  */
 public final class Budget {
@@ -36,7 +35,7 @@ public final class Budget {
     private final BudgetMeters meters;
     private final Map<String, BudgetNumbers> granted = new ConcurrentHashMap<>();
 
-    /** What the window holds, by the number of the second modulo {@link #PARTS}; guarded by this. */
+    /** The buckets of the window, indexed by the second modulo {@link #PARTS}; guarded by this. */
     private final double[] callsIn = new double[PARTS];
 
     private final long[] extraIn = new long[PARTS];
@@ -67,9 +66,9 @@ public final class Budget {
     }
 
     /**
-     * Takes over what a method grants, in the place of what it granted before.
+     * Sets the numbers that a method configures, replacing its previous ones.
      *
-     * @param method tells it from others
+     * @param method identifies the method and policy
      */
     public void grant(String method, BudgetNumbers numbers) {
         granted.put(method, numbers);
@@ -111,7 +110,7 @@ public final class Budget {
         return granted.values().stream().reduce(BudgetNumbers::stricter).orElse(new BudgetNumbers(0, 0));
     }
 
-    /** Moves the window to a time, which is not before the last one, and spreads the calls made meanwhile. */
+    /** Advances the window to a time, never backwards, and distributes the calls made meanwhile. */
     private void look(long nowNanos) {
         long now = Math.max(lastLook, nowNanos - origin);
         long total = calls.sum();

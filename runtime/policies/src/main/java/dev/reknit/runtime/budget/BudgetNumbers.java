@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a policy grants the budget that it names.
+ * The settings that a policy gives its retry budget.
  *
- * @param ratio extra attempts for each call, 0 to 1
- * @param floor extra attempts in each second that are granted however few calls there are, 0 or more
+ * @param ratio extra attempts per call, 0 to 1
+ * @param floor extra attempts per second that are allowed regardless of the number of calls, 0 or more
  */
 public record BudgetNumbers(double ratio, double floor) {
     /** Every number that is out of range; empty if all are allowed. */
@@ -23,7 +23,7 @@ public record BudgetNumbers(double ratio, double floor) {
         return found;
     }
 
-    /** The smaller of each. */
+    /** Returns the smaller ratio and the smaller floor. */
     BudgetNumbers stricter(BudgetNumbers other) {
         return new BudgetNumbers(Math.min(ratio, other.ratio), Math.min(floor, other.floor));
     }

@@ -4,7 +4,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.PlanContext;
 import org.jspecify.annotations.Nullable;
 
-/** One policy's part in a budget; where it names none, extra attempts are not limited. Safe for use by several threads. */
+/** One policy's use of a retry budget. If the policy names no budget, extra attempts are not limited. Thread-safe. */
 public final class BudgetShare {
     private final @Nullable Budget budget;
     private final String holder;
@@ -17,11 +17,11 @@ public final class BudgetShare {
     }
 
     /**
-     * The part of a policy of a method.
+     * Creates the share of one policy of a method.
      *
-     * @param policy tells it from others of the same method
-     * @param name of the budget; empty for none
-     * @param granted what it grants the budget
+     * @param policy distinguishes it from other policies of the same method
+     * @param name the name of the budget; empty for none
+     * @param granted the policy's settings for the budget
      */
     public static BudgetShare of(PlanContext context, String policy, String name, BudgetNumbers granted) {
         String holder = context.bean().getName() + "/" + context.method().site() + "/" + policy;
@@ -33,7 +33,7 @@ public final class BudgetShare {
         return budget != null;
     }
 
-    /** The plan of the policy takes effect: so does what it grants. */
+    /** Applies this policy's settings to the budget. Called when the policy's plan takes effect. */
     public void activate() {
         if (budget != null) {
             budget.grant(holder, granted);

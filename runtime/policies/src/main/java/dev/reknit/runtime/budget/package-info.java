@@ -1,6 +1,6 @@
 /**
- * Budgets that retries and hedges share, so that a slow or failing server is not buried under extra attempts. Start
- * reading at {@link dev.reknit.runtime.budget.Budget}.
+ * Budgets that retries and hedges share, so that extra attempts do not overload a slow or failing server. Start reading
+ * at {@link dev.reknit.runtime.budget.Budget}.
  */
 @NullMarked
 package dev.reknit.runtime.budget;

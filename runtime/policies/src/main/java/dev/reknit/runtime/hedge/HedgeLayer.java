@@ -7,7 +7,7 @@ import dev.reknit.runtime.internal.UnfinishedWork;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The attempts of one call whose caller waits, each with a rival if it is slow. */
+/** Hedges each attempt of one blocking call. */
 final class HedgeLayer implements Layer {
     private final HedgePolicy policy;
     private final Run run;

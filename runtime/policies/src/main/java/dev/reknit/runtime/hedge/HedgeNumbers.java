@@ -6,7 +6,7 @@ import dev.reknit.runtime.budget.BudgetNumbers;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The numbers of a {@link Hedge} as written, and the rules which of them are allowed. */
+/** The numeric attributes of a {@link Hedge}, and their validation. */
 public record HedgeNumbers(long delay, double quantile, BudgetNumbers budget) {
     static HedgeNumbers of(Hedge hedge) {
         return new HedgeNumbers(

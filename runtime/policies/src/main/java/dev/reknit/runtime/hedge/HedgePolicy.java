@@ -23,8 +23,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a second attempt beside one that is slow [1]. Calls whose caller waits always take the {@linkplain Admission#DETOUR detour}, since
- * their arguments must be at hand when the second attempt begins. Immutable.
+ * Starts a second attempt while the first is still running [1]. Blocking calls always take the
+ * {@linkplain Admission#DETOUR slow path}, since their arguments must be available when the second attempt begins.
+ * Immutable.
  *
  * <ol>
  *   <li>Dean and Barroso, <cite>The Tail at Scale</cite>, Communications of the ACM 56(2), 2013, "Hedged requests".
@@ -114,7 +115,7 @@ final class HedgePolicy implements Policy {
         return observes() ? hedging.latencies().quantile(numbers.quantile(), delayNanos) : delayNanos;
     }
 
-    /** An attempt returned. */
+    /** Records the latency of a successful attempt. */
     void took(long nanos) {
         if (observes()) {
             hedging.latencies().record(nanos);
@@ -126,7 +127,7 @@ final class HedgePolicy implements Policy {
         budget.called();
     }
 
-    /** Whether a second attempt may be started; tells of it. */
+    /** Returns whether a second attempt may start. If so, counts it and publishes the event. */
     boolean mayStart(Run run, long waitedNanos) {
         if (run.readsOnce()
                 || !threads.hasRoom()
@@ -151,14 +152,14 @@ final class HedgePolicy implements Policy {
         return meters;
     }
 
-    /** The second attempt gave the result. */
+    /** Publishes that the second attempt has won. */
     void won(Run run) {
         if (run.wants(HedgeWon.class)) {
             run.publish(new HedgeWon(run.method().site()));
         }
     }
 
-    /** Calls that return stages, where somebody wants to know of them. The ticket is when they began. */
+    /** The admission of asynchronous calls, if they are counted for a budget or timed. The ticket is the start time. */
     private record Staged(HedgePolicy policy, Clock clock) implements Admission {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {

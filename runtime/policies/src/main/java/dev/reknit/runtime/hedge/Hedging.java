@@ -2,7 +2,7 @@ package dev.reknit.runtime.hedge;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What is known of the hedges of one method. Safe for use by several threads. */
+/** The latencies and the hedge count of one method. Thread-safe. */
 public final class Hedging {
     private final Latencies latencies = new Latencies();
     private final LongAdder started = new LongAdder();

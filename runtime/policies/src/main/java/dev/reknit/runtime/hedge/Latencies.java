@@ -5,14 +5,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * How long the last calls took, for a quantile of them. Keeps the last {@value #KEPT}; the quantile is computed anew after
- * each {@value #EVERY}, by sorting a copy, and is exact for what is kept. Safe for use by several threads.
+ * A quantile of recent call latencies. It keeps the last {@value #KEPT}, and sorts a copy after every {@value #EVERY}
+ * calls, so the quantile is exact for that sample. Thread-safe.
  */
 final class Latencies {
     static final int KEPT = 128;
     static final int EVERY = 16;
 
-    /** With fewer there is no quantile worth the name. */
+    /** The smallest sample that gives a meaningful quantile. */
     static final int ENOUGH = 20;
 
     private final AtomicLongArray nanos = new AtomicLongArray(KEPT);
@@ -35,10 +35,10 @@ final class Latencies {
     }
 
     /**
-     * The smallest duration that a share of calls did not exceed.
+     * Returns the smallest duration that a fraction of the calls did not exceed.
      *
      * @param share more than 0, less than 1
-     * @param otherwise what to give while there are too few calls
+     * @param otherwise the result while there are too few calls
      */
     long quantile(double share, long otherwise) {
         long[] known = sorted;

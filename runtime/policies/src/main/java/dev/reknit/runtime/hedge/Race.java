@@ -13,9 +13,9 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt on the caller's thread, and a rival on another that is started if the attempt is slow. The first result
- * wins. If the rival has it, the caller's thread is interrupted, so that its attempt ends; if the attempt has, the
- * rival is interrupted, and goes on unheard. An attempt that fails has to wait for a rival that is going on.
+ * A race between an attempt on the caller's thread and a rival on another thread, which starts if the attempt is slow.
+ * The first result wins. If the rival wins, the caller's thread is interrupted to end its attempt. If the attempt wins,
+ * the rival is interrupted, and its outcome is ignored. An attempt that fails waits for a running rival.
  */
 final class Race {
     private final HedgePolicy policy;
@@ -26,7 +26,9 @@ final class Race {
     private final Thread caller = Thread.currentThread();
     private final long startNanos;
 
-    /** Guarded by this: whether the rival was started, and whether it has won; whether the caller's attempt has ended. */
+    /**
+     * Guarded by this: whether the rival was started, and whether it has won; whether the caller's attempt has ended.
+     */
     private boolean started;
 
     private boolean won;
@@ -46,7 +48,7 @@ final class Race {
 
     @Nullable
     Object run() throws Throwable {
-        policy.threads().requireExecutor(); // Later, nobody would see the failure.
+        policy.threads().requireExecutor(); // On the timer's thread, the caller would not see this failure.
         Cancellable timer = run.environment().scheduler().schedule(policy.delayNanos(), this::startRival);
         Object value = null;
         Throwable failure = null;
@@ -107,7 +109,7 @@ final class Race {
         }
     }
 
-    /** The caller's attempt has ended; whether the rival has won. */
+    /** Notes that the caller's attempt has ended, and returns whether the rival has won. */
     private synchronized boolean end() {
         ended = true;
         if (interrupted) {

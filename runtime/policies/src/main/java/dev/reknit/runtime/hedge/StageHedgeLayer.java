@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The attempts of one call that returns a stage, each with a rival if it is slow. */
+/** Hedges each attempt of one asynchronous call. */
 final class StageHedgeLayer implements Layer {
     private final HedgePolicy policy;
     private final Run run;

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stage and its rival, which is started if the stage is slow. The first result wins and the other is cancelled; a
- * stage that fails has to wait for a rival that is going on. No thread waits.
+ * A race between a stage and a rival, which starts if the stage is slow. The first result wins, and the other stage is
+ * cancelled. A stage that fails waits for a running rival. No thread blocks.
  */
 final class StageRace extends CompletableFuture<@Nullable Object> {
     private final HedgePolicy policy;
@@ -21,7 +21,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
     private final long startNanos;
     private @Nullable Cancellable timer;
 
-    /** Guarded by this: the rival, once it is started; what the first that failed, failed with; whether one has. */
+    /** Guarded by this, like the two fields below: the rival, once it has started. */
     private @Nullable CompletionStage<?> rival;
 
     private boolean starting;

@@ -1,7 +1,7 @@
 /**
- * {@link dev.reknit.Hedge}. Start reading at {@link dev.reknit.runtime.hedge.HedgePolicy}; {@link
- * dev.reknit.runtime.hedge.Race} is what becomes of two attempts whose caller waits, {@link
- * dev.reknit.runtime.hedge.StageRace} of two stages.
+ * Implements {@link dev.reknit.Hedge}. Start reading at {@link dev.reknit.runtime.hedge.HedgePolicy}.
+ * {@link dev.reknit.runtime.hedge.Race} runs the two attempts of a blocking call, and
+ * {@link dev.reknit.runtime.hedge.StageRace} those of an asynchronous one.
  */
 @NullMarked
 package dev.reknit.runtime.hedge;

@@ -2,13 +2,13 @@ package dev.reknit.runtime.input;
 
 /** An argument that can be read once only. Used by the attempts of one call, one after another. */
 interface Input {
-    /** What attempts are given: the argument itself, or something around it that notices whether it is read. */
+    /** Returns the object that attempts receive: the argument itself, or a wrapper that detects reads. */
     Object given();
 
     /**
-     * Has the next attempt find what the first one found.
+     * Restores the position that the first attempt found.
      *
-     * @return false if that is not possible, or not known
+     * @return false if that is impossible, or cannot be verified
      */
     boolean rewind();
 }

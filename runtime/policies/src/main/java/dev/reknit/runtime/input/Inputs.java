@@ -12,12 +12,13 @@ import java.util.stream.BaseStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments of a call that can be read once only. An attempt that has read one and failed leaves nothing for the next, which would
- * upload an empty file and report success. So each is put back to where it was, by position or by mark; where that is not possible,
- * no further attempt is made.
+ * The arguments of a call that can be read only once. An attempt that consumes one and fails leaves nothing for the
+ * next, which would upload an empty file and report success. So each argument is rewound, by position or by mark; if
+ * that is impossible, no further attempt is made.
  *
- * <p>Whether an attempt has read anything is known where the method declares the general type ({@link InputStream}, {@link Reader},
- * {@link Iterator}, {@link ReadableByteChannel}), since something that notices can stand in its place. Used by one thread at a time.
+ * <p>Reads can be detected if the method declares the general type ({@link InputStream}, {@link Reader},
+ * {@link Iterator}, {@link ReadableByteChannel}), since a wrapper can then replace the argument. Used by one thread at
+ * a time.
  */
 public final class Inputs {
     private final @Nullable Object[] given;
@@ -34,7 +35,7 @@ public final class Inputs {
      * Prepares the arguments of a call before its first attempt.
      *
      * @param declared the types of the parameters
-     * @param replaceable whether attempts can be given something else than what the caller gave
+     * @param replaceable whether attempts can be given wrappers instead of the caller's arguments
      */
     public static Inputs of(Class<?>[] declared, @Nullable Object[] arguments, boolean replaceable) {
         Inputs all = new Inputs(arguments);
@@ -75,7 +76,7 @@ public final class Inputs {
                 : new UnknownInput(argument);
     }
 
-    /** How much a stream has at hand where it is marked. */
+    /** Marks a stream, and returns the number of bytes available at the mark. */
     private static int marked(InputStream stream) {
         stream.mark(Position.MOST_KEPT);
         try {
@@ -85,7 +86,7 @@ public final class Inputs {
         }
     }
 
-    /** Where the position can be asked for; null if it cannot. */
+    /** Returns an input that rewinds by position, or null if the argument does not expose one. */
     private static @Nullable Input positioned(Object argument) {
         try {
             if (argument instanceof SeekableByteChannel channel) {
@@ -103,25 +104,25 @@ public final class Inputs {
                 : null;
     }
 
-    /** What attempts are given. */
+    /** Returns the arguments to pass to attempts. */
     public @Nullable Object[] given() {
         return given;
     }
 
-    /** Whether that is anything else than what the caller gave. */
+    /** Returns whether any argument was replaced by a wrapper. */
     public boolean isReplaced() {
         return replaced;
     }
 
-    /** An attempt goes on that nobody waits for, and may read what the next would need. */
+    /** Notes that an abandoned attempt is still running, and may consume the inputs. */
     public void leave() {
         left = true;
     }
 
     /**
-     * Has the next attempt find what the first one found.
+     * Rewinds all inputs for the next attempt.
      *
-     * @return null if it does; otherwise why not
+     * @return null on success; otherwise the reason
      */
     public @Nullable String rewind() {
         for (int i = 0; i < inputs.length; i++) {
@@ -134,7 +135,7 @@ public final class Inputs {
         return null;
     }
 
-    /** A channel, or what reads from one, whose position can be set. */
+    /** A channel, or a stream over one, whose position can be set. */
     private record SeekableInput(Object given, SeekableByteChannel channel, long position) implements Input {
         @Override
         public boolean rewind() {
@@ -157,7 +158,9 @@ public final class Inputs {
         }
     }
 
-    /** A stream in whose place nothing else can stand. An attempt may have set a mark of its own, and then less is left behind it. */
+    /**
+     * A stream that cannot be wrapped. If an attempt has set its own mark, fewer bytes are available after the reset.
+     */
     private record MarkedInput(InputStream given, int available) implements Input {
         @Override
         public boolean rewind() {
@@ -170,7 +173,9 @@ public final class Inputs {
         }
     }
 
-    /** A stream says itself whether it was used, by refusing to be closed with anything more. */
+    /**
+     * A {@code java.util.stream} stream. Once it was used, it rejects further close handlers, which reveals the use.
+     */
     private record StreamInput(BaseStream<?, ?> given) implements Input {
         @Override
         public boolean rewind() {
@@ -182,7 +187,7 @@ public final class Inputs {
         }
     }
 
-    /** Something of which nobody knows whether it was read. */
+    /** An input whose reads cannot be detected. */
     private record UnknownInput(Object given) implements Input {
         @Override
         public boolean rewind() {

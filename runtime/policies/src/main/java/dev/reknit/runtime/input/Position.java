@@ -3,10 +3,11 @@ package dev.reknit.runtime.input;
 import java.io.IOException;
 
 /**
- * How far attempts have read something that may be marked. The mark is ours until an attempt sets one itself.
+ * Tracks whether attempts have read from a stream or reader, and resets it to its mark. That works until an attempt
+ * sets its own mark.
  */
 final class Position {
-    /** How much a marked stream may have to keep for another attempt. */
+    /** The read limit of the mark: how much a stream may have to buffer for another attempt. */
     static final int MOST_KEPT = 128 * 1024;
 
     private final Resettable source;
@@ -14,9 +15,9 @@ final class Position {
     private boolean moved;
     private boolean spent;
 
-    /** What goes back to its mark. */
+    /** A source that can be reset to its mark. */
     interface Resettable {
-        /** Goes back. */
+        /** Resets the source. */
         void reset() throws IOException;
     }
 
@@ -26,19 +27,19 @@ final class Position {
     }
 
     /**
-     * Something was read, or it was closed.
+     * Notes a read, a skip or a close.
      *
-     * @param read what was read, or how much; negative for the end, which another attempt finds as well
+     * @param read the result of the read; negative at the end of the input, which another attempt will find too
      */
     void moved(int read) {
         moved |= read >= 0;
     }
 
     /**
-     * An attempt sets a mark, and so takes ours away, unless it has read nothing yet.
+     * Notes that an attempt sets a mark, which replaces ours unless nothing has been read yet.
      *
-     * @param limit how much it has kept
-     * @return how much is to be kept
+     * @param limit the attempt's read limit
+     * @return the read limit to use
      */
     int mark(int limit) {
         marked &= !moved;
@@ -67,9 +68,10 @@ final class Position {
     }
 
     /**
-     * Refuses to be read on where an attempt has failed that could not be undone: what is left is not what the caller gave.
+     * Rejects further reads once a failed attempt has consumed input that could not be rewound: the remainder is not
+     * what the caller passed.
      *
-     * @throws IOException always then
+     * @throws IOException in that case
      */
     void check() throws IOException {
         if (spent) {

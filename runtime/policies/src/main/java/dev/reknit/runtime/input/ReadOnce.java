@@ -9,20 +9,26 @@ import java.util.List;
 import java.util.stream.BaseStream;
 import org.jspecify.annotations.Nullable;
 
-/** What has a position in data, so that a second reader finds only what the first has left. The weaver and the runtime both ask here. */
+/**
+ * Identifies the types that can be read only once, because they have a position in their data. Used by both the weaver
+ * and the runtime.
+ */
 public final class ReadOnce {
     private static final List<Class<?>> KINDS =
             List.of(InputStream.class, Reader.class, Iterator.class, BaseStream.class, ReadableByteChannel.class);
 
     private ReadOnce() {}
 
-    /** Whether objects of a type are such. A channel that is written as well is a connection, or a file to write. */
+    /**
+     * Returns whether a type can be read only once. A writable channel does not count: it is a connection or an output
+     * file.
+     */
     public static boolean isReadOnce(Class<?> type) {
         return !WritableByteChannel.class.isAssignableFrom(type)
                 && KINDS.stream().anyMatch(each -> each.isAssignableFrom(type));
     }
 
-    /** Whether any of several types is such. */
+    /** Returns whether any of the types can be read only once. */
     public static boolean isAnyReadOnce(Class<?>[] types) {
         for (Class<?> each : types) {
             if (!each.isPrimitive() && isReadOnce(each)) {
@@ -32,12 +38,12 @@ public final class ReadOnce {
         return false;
     }
 
-    /** Whether an object is such; null is not. */
+    /** Returns whether an object can be read only once; false for null. */
     public static boolean isReadOnce(@Nullable Object value) {
         return value != null && KINDS.stream().anyMatch(each -> each.isInstance(value));
     }
 
-    /** The names of the kinds, for those who do not load classes. */
+    /** Returns the names of these types, for callers that do not load classes. */
     public static List<String> names() {
         return KINDS.stream().map(Class::getName).toList();
     }

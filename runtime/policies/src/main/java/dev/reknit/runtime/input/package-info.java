@@ -1,6 +1,6 @@
 /**
- * Arguments that can be read once only, and what becomes of them when an attempt failed. Start reading at {@link
- * dev.reknit.runtime.input.Inputs}.
+ * Rewinds arguments that can be read only once, such as streams, after a failed attempt. Start reading at
+ * {@link dev.reknit.runtime.input.Inputs}.
  */
 @NullMarked
 package dev.reknit.runtime.input;

@@ -12,15 +12,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When two answers are the same: as the application's method says, or numbers that differ little, or what is equal. Two
- * failures are the same if class and message are.
+ * Decides whether two answers agree: by the application's method, by equality, or by a numeric tolerance. Two failures
+ * agree if their classes and messages are equal.
  *
  * @param method compares results; null for none
  * @param tolerance by how much numbers may differ
- * @param alike which other results, or failures, are the same as well
+ * @param alike accepts further pairs of results or failures as equivalent
  */
 record Agreement(@Nullable OwnerMethod method, double tolerance, BiPredicate<Object, Object> alike) {
-    /** Whether two results agree. What the application's method throws is thrown. */
+    /** Returns whether two results agree. An exception of the application's method is propagated. */
     boolean holds(@Nullable Object owner, @Nullable Object one, @Nullable Object other) throws Throwable {
         OwnerMethod own = method;
         if (own != null && own.takes(one, other)) {

@@ -8,11 +8,12 @@ import dev.reknit.runtime.event.Severity;
 import dev.reknit.runtime.event.Site;
 
 /**
- * An instance or a replica has got the state of another, since it had contradicted the majority or missed a call.
+ * A state transfer: an instance or a replica has received the state of another, because it contradicted the majority or
+ * missed a call.
  *
  * @param site the field, or the class
- * @param instance the one that got the state
- * @param from where that was taken
+ * @param instance the one that received the state
+ * @param from the source of the state
  * @param tookNanos how long it took, in nanoseconds
  */
 public record Aligned(Site site, String instance, String from, long tookNanos) implements ExtensionEvent {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * instances of the group have, those included that were not asked. So a group of which some are ejected needs more
  * agreement, never less. Used by one thread at a time.
  *
- * <p>Each answer is supported by all that agree with it. That matters where agreement is not transitive, as it is with a
- * tolerance: of 1.0, 1.1 and 1.2, which may differ by 0.1, the second has all votes.
+ * <p>Each answer is supported by all that agree with it. That matters where agreement is not transitive, as it is with
+ * a tolerance: of 1.0, 1.1 and 1.2, which may differ by 0.1, the second has all votes.
  */
 final class Ballot {
     private final Agreement agreement;
@@ -25,7 +25,7 @@ final class Ballot {
     private final double needed;
     private final List<Vote> votes = new ArrayList<>();
 
-    /** What an instance answered: a result, or a failure that is as good as one. */
+    /** The answer of one instance: a result, or an exception that counts as an answer. */
     static final class Vote {
         private final Choice choice;
         private final double weight;
@@ -81,7 +81,7 @@ final class Ballot {
         this.needed = total / 2;
     }
 
-    /** Adds an answer. What the application's comparison throws is thrown. */
+    /** Adds an answer. An exception of the application's comparison is propagated. */
     void add(Vote vote) throws Throwable {
         for (Vote each : votes) {
             if (agree(each, vote)) {
@@ -127,7 +127,7 @@ final class Ballot {
         return votes;
     }
 
-    /** What the caller gets when no answer has a majority. */
+    /** Creates the exception for a call whose answers have no majority. */
     NoMajorityException noMajority(String what, Failures failures) {
         List<Answer> answers = new ArrayList<>();
         votes.forEach(each -> answers.add(new Answer(each.choice.name(), each.value, each.failure)));

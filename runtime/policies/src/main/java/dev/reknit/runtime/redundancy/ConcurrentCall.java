@@ -30,13 +30,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempt of a {@link PoolCall} that may ask several instances at a time, or leave one that does not answer.
- * Attempts of a caller that waits are made on other threads, since only those can be left.
+ * An attempt of a {@link PoolCall} that may call several instances at once, or abandon one that does not answer. For a
+ * blocking caller, the instances are called on other threads, since only such calls can be abandoned.
  *
- * <p>Attempts end, and timers fire, on any thread. What follows from that is decided by one thread at a time, in the order of arrival:
- * who comes while another decides leaves the step in a queue. So decisions need no lock, and may ask code of the
- * application, such as the test of a result. New attempts are begun, and the caller gets its answer, outside of them,
- * since that may take any time.
+ * <p>Attempts end, and timers fire, on any thread. The resulting <i>decisions</i> run on one thread at a time, in order
+ * of arrival: a thread that arrives while another is deciding leaves its step in a queue. So decisions need no lock,
+ * and may call application code, such as a result predicate. Starting new attempts and completing the caller's future
+ * happen outside decisions, since those may take any time.
  */
 final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     private final Failover failover;
@@ -52,7 +52,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     private final AtomicReference<@Nullable Runnable> ending = new AtomicReference<>();
     private final Queue<Thread> beginners = new ConcurrentLinkedQueue<>();
 
-    /** The attempts that are going on, and whether the call has its outcome. Used in decisions only. */
+    /** The running attempts, and whether the call has its outcome. Used in decisions only. */
     private final List<Attempt> running = new ArrayList<>();
 
     private boolean over;
@@ -154,14 +154,17 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         }
     }
 
-    /** Has an instance called after this decision. */
+    /** Schedules a call of an instance, to start after this decision. */
     void begin(Choice choice) {
         Attempt attempt = new Attempt(choice);
         running.add(attempt);
         waiting.add(attempt);
     }
 
-    /** Goes on when something has ended, unless the call has by then. A queue of calls does not pile up on one stack. */
+    /**
+     * Runs a step when a future completes, unless the call has ended by then. It runs on another thread, so that a
+     * queue of calls does not overflow one stack.
+     */
     void after(CompletableFuture<?> awaited, Step step) throws Throwable {
         if (awaited.isDone()) {
             step.run();
@@ -179,9 +182,9 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     }
 
     /**
-     * Has something done to an instance on another thread, for a limited time.
+     * Runs a task for an instance on another thread, with a time limit.
      *
-     * @param then the decision that follows, unless the call has ended; it takes the failure, or null
+     * @param then the decision that follows, unless the call has ended; it receives the failure, or null
      */
     void prepare(Choice choice, long limitNanos, CapturedContext.Task task, Consumer<@Nullable Throwable> then) {
         DetachedAttempt work = new DetachedAttempt(carried, task);
@@ -224,19 +227,19 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         return over;
     }
 
-    /** The caller gets a result. */
+    /** Completes the call with a result. */
     void succeed(@Nullable Object value) {
         over = true;
         ending.set(() -> complete(value));
     }
 
-    /** The caller gets a failure that the instances agree on. */
+    /** Completes the call with an exception that the instances agree on. */
     void throwAnswer(Throwable failure) {
         over = true;
         ending.set(() -> completeExceptionally(failure));
     }
 
-    /** The caller gets a failure, and all that goes on is called off. */
+    /** Fails the call, and cancels all running attempts. */
     void fail(Throwable failure) {
         if (!over) {
             ending.set(() -> completeExceptionally(failure));
@@ -244,7 +247,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         leaveAll();
     }
 
-    /** Calls off all attempts. */
+    /** Cancels all attempts. */
     void leaveAll() {
         over = true;
         for (Attempt each : List.copyOf(running)) {
@@ -291,7 +294,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         return failover.target().asynchronous() ? run.staged(result) : result;
     }
 
-    /** An instance has taken as long as it may. */
+    /** Handles an instance that has exceeded its time limit. */
     private void hung(Attempt attempt, long limitNanos) throws Throwable {
         if (!attempt.leave()) {
             return;
@@ -304,7 +307,10 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         judge(attempt, null, new FailedAttempt(Fault.HUNG, failure, Verdict.TRANSIENT, null));
     }
 
-    /** An instance got no thread, usually because its earlier calls hang. Others are tried, whatever {@code failOn} says. */
+    /**
+     * An instance got no thread, usually because its earlier calls hang. Others are tried, whatever {@code failOn}
+     * says.
+     */
     private void notStarted(Attempt attempt, RuntimeException reason) throws Throwable {
         if (!(reason instanceof BulkheadException)) {
             throw reason;
@@ -314,7 +320,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         }
     }
 
-    /** An instance takes long, so another is asked as well. */
+    /** Hedges a slow instance by calling another one as well. */
     private void slow(Attempt attempt) {
         if (attempt.settled
                 || over
@@ -336,7 +342,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         }
     }
 
-    /** Gives the attempts that still go on some more time. */
+    /** Limits the remaining time of the attempts that are still running. */
     void leaveLater(long nanos) {
         for (Attempt each : running) {
             each.limit(nanos);
@@ -431,7 +437,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             }
         }
 
-        /** Notes that its outcome is known; false if it was before. */
+        /** Marks this attempt as finished. Returns false if it already was. */
         private boolean settle() {
             if (settled) {
                 return false;
@@ -447,7 +453,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             return true;
         }
 
-        /** Calls it off; false if its outcome is known. */
+        /** Cancels this attempt. Returns false if it has already finished. */
         private boolean leave() {
             if (!settle()) {
                 return false;

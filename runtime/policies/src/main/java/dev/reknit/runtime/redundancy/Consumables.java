@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments that an attempt uses up: what is read once, buffers, and what is written to. The next instance has to find them as the
+ * The arguments that an attempt consumes: input streams, buffers and outputs. The next instance must find them as the
  * first did, or it would acknowledge half an upload. Used by one thread at a time.
  */
 final class Consumables {
@@ -51,7 +51,9 @@ final class Consumables {
                 || WritableByteChannel.class.isAssignableFrom(type);
     }
 
-    /** Only of an {@link OutputStream} is it noticed whether anything was written. */
+    /**
+     * Writes can be detected only for a parameter declared as {@link OutputStream}; any other output counts as written.
+     */
     private Object watched(Object output, Class<?> declared, String written) {
         if (declared != OutputStream.class) {
             spent = written;
@@ -77,7 +79,7 @@ final class Consumables {
         return inputs.given();
     }
 
-    /** An attempt goes on that nobody waits for. */
+    /** Notes that an abandoned attempt is still running. */
     void leave() {
         spent = "an instance that hangs may still use a stream or buffer of the call";
     }

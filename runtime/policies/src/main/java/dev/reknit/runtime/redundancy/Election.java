@@ -18,13 +18,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that all instances answer, and the majority decides. The caller gets its answer as soon as a majority stands.
- * Votes that come later are held against it, too. Ejected instances are asked only if the others reach no majority. Instances
- * with state go in {@link Lockstep}: those that are behind are aligned first, and cannot be asked later. Its
- * methods are decisions of a {@link ConcurrentCall}.
+ * A majority vote: a call that goes to all instances. The caller gets its answer as soon as there is a majority; later
+ * votes are still compared with it. Ejected instances are called only if the others reach no majority.
+ *
+ * <p>Stateful instances run in {@link Lockstep}: those that are behind are synchronized first, and none can join the
+ * vote later. The methods of this class run as decisions of a {@link ConcurrentCall}.
  */
 final class Election {
-    /** How long it may take to pass a state on, where instances have no timeout. */
+    /** The time limit for a state transfer, if the instances have no timeout. */
     private static final long LONGEST_TRANSFER = TimeUnit.SECONDS.toNanos(10);
 
     private final Failover failover;
@@ -33,16 +34,16 @@ final class Election {
     private @Nullable Ballot ballot;
     private @Nullable Vote winner;
 
-    /** Whether no majority can come about any more, and the rest is heard only for the record. */
+    /** Whether a majority has become impossible, and the remaining votes are awaited only for the report. */
     private boolean hopeless;
 
     /** Null unless instances have state; completes when the next call may begin. */
     private @Nullable CompletableFuture<@Nullable Void> done;
 
-    /** Those that have agreed with the majority. */
+    /** The instances that have agreed with the majority. */
     private final BitSet agreeing = new BitSet();
 
-    /** Those that were asked, and have not thrown. */
+    /** The instances that were called, and have not thrown. */
     private final BitSet made = new BitSet();
 
     Election(Failover failover, ConcurrentCall call) {
@@ -83,7 +84,10 @@ final class Election {
         });
     }
 
-    /** Brings the voters into line one after the other, and then asks those that are. One that is still busy with an earlier call cannot be. */
+    /**
+     * Synchronizes the voters one after another, and then calls those that are up to date. An instance that is still
+     * busy with an earlier call cannot be synchronized.
+     */
     private void align(Iterator<Choice> rest, List<Choice> voters, StateTransfer transfer) {
         MemberRecord donor = failover.lockstep().donor(failover.roster());
         while (rest.hasNext()) {
@@ -145,7 +149,7 @@ final class Election {
         }
     }
 
-    /** The caller has its outcome, and no instance is waited for. */
+    /** Lets the next call begin, once the caller has its outcome and no instance is awaited. */
     void closed() {
         CompletableFuture<@Nullable Void> turn = done;
         if (turn == null || turn.isDone()) {

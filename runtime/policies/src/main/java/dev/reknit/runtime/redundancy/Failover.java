@@ -390,13 +390,13 @@ final class Failover {
                         : " failed, and no other instance can be tried, since " + obstacle));
     }
 
-    /** What the caller gets when no answer has a majority. */
+    /** Creates the exception for answers without a majority. */
     NoMajorityException noMajority(Ballot votes) {
         health().failedAsAWhole(roster());
         return votes.noMajority(plan.site() + ": the answers to " + target.name() + " have no majority", failures);
     }
 
-    /** What the caller gets when too few instances have the state to decide. */
+    /** Creates the exception for a call that too few up-to-date instances can vote on. */
     NoMajorityException tooFew(int ready) {
         health().failedAsAWhole(roster());
         return new Ballot(plan.agreement(), owner(), totalWeight())
@@ -421,7 +421,7 @@ final class Failover {
         return group.owner();
     }
 
-    /** Takes a failure that leads on. */
+    /** Records a failure after which the call goes on to another member. */
     void note(Choice choice, Fault fault, Throwable failure) {
         if (consumables != null && fault == Fault.HUNG) {
             consumables.leave();
@@ -430,7 +430,7 @@ final class Failover {
         blame(choice, fault, failure);
     }
 
-    /** Takes a vote against the majority. */
+    /** Records a vote against the majority. */
     void dissented(Ballot.Vote vote, Ballot.Vote majority) {
         Choice choice = vote.choice();
         if (environment.wants(InstanceEvent.Dissented.class)) {

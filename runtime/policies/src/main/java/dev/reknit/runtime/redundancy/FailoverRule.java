@@ -11,11 +11,11 @@ import java.net.SocketException;
 import java.util.Arrays;
 
 /**
- * Which failures lead on to the next instance or alternate. An {@link InterruptedException} never
- * does, nor any failure of a thread that is interrupted when a caller waits on it: somebody asked
- * it to stop. Nor does an {@link OutcomeUnknownException}: the call may have been made.
+ * Decides which failures cause a failover to the next instance or alternate. An {@link InterruptedException} never
+ * does, nor any failure on an interrupted caller's thread, which was asked to stop. Nor does an
+ * {@link OutcomeUnknownException}: the call may have taken effect.
  *
- * @param matcher which of the others do
+ * @param matcher selects among the other failures
  */
 record FailoverRule(FailureMatcher matcher) {
     static FailoverRule of(Redundant redundant) {
@@ -23,7 +23,7 @@ record FailoverRule(FailureMatcher matcher) {
     }
 
     /**
-     * Whether a failure leads on.
+     * Returns whether a failure causes a failover.
      *
      * @param callerWaits whether this thread made the call, rather than completing a stage
      */
@@ -33,7 +33,7 @@ record FailoverRule(FailureMatcher matcher) {
                 && !stops(failure, callerWaits);
     }
 
-    /** Returns whether an exception is a regular answer, or none of the pool's business. */
+    /** Returns whether an exception goes straight to the caller: it is a regular answer, or causes no failover. */
     boolean passesOn(Classification classification, FailedAttempt attempt) {
         return attempt.fault() == Fault.THREW
                 && (attempt.verdict().isAnswer() || !leadsOn(classification, attempt.failure(), false));

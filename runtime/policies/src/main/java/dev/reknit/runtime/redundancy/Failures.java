@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What failed in one call so far, in the order of the attempts. Used by one thread at a time. */
+/** The failures of one call so far, in the order of the attempts. Used by one thread at a time. */
 final class Failures {
-    /** How many failures the message of an exception tells; all are in its list. */
+    /** How many failures an exception's message describes; its list contains all. */
     static final int TOLD = 8;
 
     private final List<InstanceFailure> failures = new ArrayList<>(2);

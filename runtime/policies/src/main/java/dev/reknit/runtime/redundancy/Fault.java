@@ -8,12 +8,12 @@ enum Fault {
     THREW,
     /** Its result was not accepted. */
     WRONG,
-    /** It took longer than it may, and was left behind. */
+    /** It exceeded its time limit, and was abandoned. */
     HUNG,
     /** The majority answered something else. */
     DISSENTED;
 
-    /** As metrics call it. */
+    /** Returns the value of the metrics tag. */
     String tag() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -31,7 +31,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the annotation of a field asks for, checked, and the same for every object of the class. */
+/** The validated settings of a redundant field, shared by all objects of its class. */
 final class FieldPlan {
     private final MethodHandles.Lookup lookup;
     private final Site site;
@@ -63,7 +63,7 @@ final class FieldPlan {
     private final Environment environment;
     private final Map<Method, PooledMethod> paths = new HashMap<>();
 
-    /** Null for replicas, whose calls the module for durable objects makes. */
+    /** Null for the replicas of a class, which the durable module calls. */
     private final @Nullable GuardedField field;
 
     /** The state of the configuration for which this plan is in force. */
@@ -130,7 +130,7 @@ final class FieldPlan {
         return new FieldPlan(lookup, site, redundant, source, field.getType(), ofStatic, configured);
     }
 
-    /** The same for the replicas of a class, whose group is owned by the list of their names. */
+    /** Creates the plan for the replicas of a class. The owner of their group is the list of their names. */
     static FieldPlan ofReplicas(MethodHandles.Lookup lookup, Site site, Redundant redundant) {
         return new FieldPlan(lookup, site, redundant, Source.ofOwner(site.toString()), String.class, true, null);
     }
@@ -344,12 +344,12 @@ final class FieldPlan {
         return probe;
     }
 
-    /** How long instances are spared that joined or returned; 0 for not at all. */
+    /** The warm-up period of an instance that has joined or returned; 0 for none. */
     long slowStartNanos() {
         return slowStartNanos;
     }
 
-    /** How long an instance may take; 0 for any time. */
+    /** The time limit for one instance; 0 for none. */
     long timeoutNanos() {
         return timeoutNanos;
     }
@@ -358,7 +358,7 @@ final class FieldPlan {
         return delayNanos;
     }
 
-    /** Whether nothing but the strategy matters as long as all instances are well. */
+    /** Returns whether only the strategy matters while all instances are healthy. */
     private boolean isPlain() {
         return accept == null && weight == null && outliers == null && slowStartNanos == 0;
     }
@@ -369,17 +369,17 @@ final class FieldPlan {
         return firstAttempts;
     }
 
-    /** Whether an instance may be called without more ado as long as all are well. */
+    /** Returns whether an instance may be called directly while all are healthy. */
     boolean isDirect() {
         return direct;
     }
 
-    /** Whether a call may have to leave an instance that has not answered. */
+    /** Returns whether a call may have to abandon an instance that has not answered. */
     boolean isConcurrent() {
         return strategy == Strategy.FASTEST || strategy == Strategy.VOTE || timeoutNanos > 0;
     }
 
-    /** What is wrong with a result; null if nothing is. What the test throws is thrown. */
+    /** Returns why {@code accept} rejects a result, or null. An exception of that method is propagated. */
     @Nullable
     ResultRejectedException wrong(@Nullable Object owner, @Nullable Object result, Target target, String instance)
             throws Throwable {

@@ -9,7 +9,7 @@ import java.lang.reflect.UndeclaredThrowableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a redundant field holds. Its subclasses are generated, one for each field, and implement the field's interface: a
+ * The proxy in a redundant field. Its subclasses are generated, one for each field, and implement the field's interface: a
  * call asks {@link #first} for an instance, and calls it directly. So calls that succeed allocate nothing. Everything
  * else is the group's.
  *
@@ -52,7 +52,9 @@ public abstract class Front {
         return group.first();
     }
 
-    /** Begins the attempt, and returns the member in a slot. The prefix avoids a clash with a method of the interface. */
+    /**
+     * Begins the attempt, and returns the member in a slot. The prefix avoids a clash with a method of the interface.
+     */
     protected final Object reknit$instance(Object slot) {
         FirstAttempts marked = marks(slot);
         if (marked != null && !marked.enter()) {
@@ -78,7 +80,7 @@ public abstract class Front {
         }
     }
 
-    /** A call of what {@link #first} gave succeeded. */
+    /** Records that the direct call of a slot has succeeded. */
     protected final void succeeded(Object slot) {
         FirstAttempts marked = marks(slot);
         if (marked != null) {
@@ -87,7 +89,7 @@ public abstract class Front {
         group.succeeded((Slot) slot);
     }
 
-    /** A call of what {@link #first} gave failed; the others are tried. */
+    /** Fails over to the other members after the direct call of a slot has failed. */
     protected final @Nullable Object failed(Object slot, Throwable failure, int method, @Nullable Object[] arguments) {
         try {
             PoolCall call = group.resume((Slot) slot, methods[method], arguments);
@@ -97,7 +99,7 @@ public abstract class Front {
         }
     }
 
-    /** Has the group make a call. */
+    /** Makes a call through the group. */
     protected final @Nullable Object call(int method, @Nullable Object[] arguments) {
         try {
             return group.call(methods[method], arguments);
@@ -106,7 +108,7 @@ public abstract class Front {
         }
     }
 
-    /** As a proxy of the JDK does it: a checked exception that the method does not declare is wrapped. */
+    /** Wraps a checked exception that the method does not declare, as a JDK proxy does. */
     private static RuntimeException thrown(Throwable end, Method method) {
         if (end instanceof RuntimeException || end instanceof Error) {
             throw Front.<RuntimeException>sneaky(end);

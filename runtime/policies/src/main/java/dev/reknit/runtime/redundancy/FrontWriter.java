@@ -17,8 +17,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the class file of a {@link Front} and loads it beside the class with the field, as a hidden class. The code has
- * the form that {@link Front} shows. The runtime has no library for class files, and this needs no more than a dozen instructions.
+ * Writes the class file of a {@link Front} and loads it beside the class with the field, as a hidden class. The code
+ * has the form that {@link Front} shows. The runtime has no library for class files, and this needs no more than a
+ * dozen instructions.
  */
 final class FrontWriter {
     private static final String FRONT = Front.class.getName().replace('.', '/');
@@ -54,7 +55,7 @@ final class FrontWriter {
         this.name = name;
     }
 
-    /** Makes the objects of one field. */
+    /** Creates the proxies of one field. */
     record Factory(MethodHandle constructor, Method[] methods) {
         Object create(Group group) throws Throwable {
             return constructor.invokeExact((Object) group, methods);
@@ -64,9 +65,9 @@ final class FrontWriter {
     /**
      * Generates the class for a field.
      *
-     * @param lookup the class with the field, with all its rights
+     * @param lookup a full-privilege lookup of the class with the field
      * @param type the field's interface
-     * @return null if there cannot be one, such as when a result has a type that the class may not name
+     * @return null if that is impossible, such as when a result type is inaccessible to the class
      */
     static @Nullable Factory generate(MethodHandles.Lookup lookup, Class<?> type) {
         try {
@@ -91,7 +92,7 @@ final class FrontWriter {
             MethodHandle constructor = generated.findConstructor(generated.lookupClass(), CONSTRUCTOR);
             return new Factory(constructor.asType(CONSTRUCTOR.changeReturnType(Object.class)), all);
         } catch (IOException | ReflectiveOperationException | LinkageError | RuntimeException impossible) {
-            return null; // a proxy does the same, only slower
+            return null; // a JDK proxy does the same, only slower
         }
     }
 
@@ -336,7 +337,7 @@ final class FrontWriter {
             }
         }
 
-        /** Returns the object on the stack as what the method gives. */
+        /** Emits the code that converts the object on the stack to the method's result type, and returns it. */
         private void unboxed() {
             if (result == void.class) {
                 bytes.write(POP);
@@ -366,7 +367,7 @@ final class FrontWriter {
             bytes.write(operand);
         }
 
-        /** Where instructions for a type stand, counted from those for int. */
+        /** Returns the offset of a type's load or return opcode from the opcode for int. */
         private static int kind(Class<?> type) {
             if (!type.isPrimitive()) {
                 return 4;

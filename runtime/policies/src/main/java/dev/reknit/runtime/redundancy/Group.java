@@ -205,9 +205,9 @@ final class Group implements InvocationHandler {
     }
 
     /**
-     * Returns the roster for what a source gave.
+     * Returns the roster for the value of a source.
      *
-     * @throws IllegalStateException if that is not instances of the interface
+     * @throws IllegalStateException if the value does not consist of instances of the interface
      */
     Roster roster(FieldPlan plan, Object given) {
         while (true) {

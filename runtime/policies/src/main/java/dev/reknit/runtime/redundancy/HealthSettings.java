@@ -4,14 +4,14 @@ import dev.reknit.Redundant;
 import dev.reknit.runtime.time.Nanos;
 
 /**
- * When instances are ejected and for how long, checked. Durations are capped at 292 years, which
- * nanoseconds in a {@code long} can hold.
+ * The validated settings for ejecting instances. Durations are capped at 292 years, the range of a {@code long} in
+ * nanoseconds.
  *
- * @param ejectAfter how many failures in a row; 0 for never
- * @param ejectionNanos how long the first ejection lasts
- * @param maxEjectionNanos how long one lasts at most
+ * @param ejectAfter the number of consecutive failures; 0 for never
+ * @param ejectionNanos the duration of the first ejection
+ * @param maxEjectionNanos the longest duration of an ejection
  * @param maxEjectedPercent the share of the group that may be ejected at once
- * @param panicPercent the share of the group that must be in use, else all are
+ * @param panicPercent the share of the group that must be in use; below it, ejections are ignored
  */
 record HealthSettings(
         int ejectAfter, long ejectionNanos, long maxEjectionNanos, int maxEjectedPercent, int panicPercent) {

@@ -13,10 +13,9 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Reads instances from what a {@link Source} gave. The collection may be changed by others
- * meanwhile, if it is made for that.
+ * Reads the instances from the value of a {@link Source}. Other threads may change a concurrent collection meanwhile.
  *
- * @param source where it is from, for messages
+ * @param source the source, for messages
  * @param type the interface that each instance must implement
  */
 record InstanceReader(Source source, Class<?> type) {
@@ -28,7 +27,10 @@ record InstanceReader(Source source, Class<?> type) {
         return given.getClass() == MANY || given.getClass() == FEW;
     }
 
-    /** Whether something is a list with quick access by index. The usual classes first: to ask one object for two interfaces by turns is slow. */
+    /**
+     * Returns whether a value is a random-access list. Common classes are tested first: testing one object against two
+     * interfaces alternately is slow.
+     */
     static boolean isIndexed(Object given) {
         return isFixed(given)
                 || given instanceof ArrayList
@@ -37,9 +39,9 @@ record InstanceReader(Source source, Class<?> type) {
     }
 
     /**
-     * All instances in their order, each once.
+     * Returns all instances in order, without duplicates.
      *
-     * @throws IllegalStateException if what was given is not instances of the interface
+     * @throws IllegalStateException if the value does not consist of instances of the interface
      */
     Object[] all(Object given) {
         Object[] all = copy(given);
@@ -60,9 +62,7 @@ record InstanceReader(Source source, Class<?> type) {
         return kept == all.length ? all : Arrays.copyOf(all, kept);
     }
 
-    /**
-     * A copy of the collection's own making, which is as consistent as the collection can make it.
-     */
+    /** Copies the value with its own {@code toArray}, which is as consistent as the collection allows. */
     private Object[] copy(Object given) {
         if (given instanceof Collection<?> collection) {
             return collection.toArray();

@@ -11,11 +11,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the instances of a voting group in the same state, if they have one: calls are made one at a time, and an instance that has
- * dissented, failed, missed a call or joined gets the state of the last majority before it votes.
+ * Keeps the stateful instances of a voting group in the same state. Calls are made one at a time. An instance that has
+ * dissented, failed, missed a call or joined receives the state of the last majority before it votes.
  *
- * <p>A call without a majority cannot be taken back, and no state is trusted after it until a majority stands again. If most have not made
- * it, they will be that majority. Otherwise those that have not make up for it first. Safe for use by several threads.
+ * <p>A call without a majority cannot be rolled back, and no state is trusted after it until there is a majority again.
+ * If most instances have not executed that call, they will form the next majority. Otherwise, those that have not
+ * executed it catch up on it first. Thread-safe.
  */
 final class Lockstep {
     private static final int MOST_MISSED = 100;
@@ -38,10 +39,10 @@ final class Lockstep {
     /** Whether the last call had no majority. */
     private volatile boolean disputed;
 
-    /** One of the last majority, which may have left the group since. */
+    /** A member of the last majority, which may have left the group since. */
     private volatile @Nullable MemberRecord witness;
 
-    /** How some instances get each other's state; null if they have none. */
+    /** Returns the means of transferring state among the instances, or null if they are stateless. */
     static @Nullable StateTransfer transfer(Object[] instances, Environment environment) {
         StateTransfer durable = environment.existingPart(StateTransfer.class);
         return BY_INTERFACE.isFor(instances)
@@ -52,8 +53,8 @@ final class Lockstep {
     /**
      * Queues a call.
      *
-     * @param done completes when no instance is busy with it any more
-     * @return completes when it is its turn
+     * @param done completes when no instance is busy with the call any more
+     * @return a future that completes when it is the call's turn
      */
     synchronized CompletableFuture<?> enqueue(CompletableFuture<?> done) {
         CompletableFuture<?> before = last;
@@ -90,9 +91,9 @@ final class Lockstep {
     }
 
     /**
-     * A call had none.
+     * Records a call without a majority.
      *
-     * @param made the instances that have made it, or may have
+     * @param made the instances that have executed it, or may have
      */
     void disagreed(Failover call, ConcurrentCall attempt, BitSet made) {
         disputed |= !made.isEmpty();

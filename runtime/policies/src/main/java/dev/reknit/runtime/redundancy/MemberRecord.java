@@ -9,12 +9,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group notes of one of its instances beyond its ejections: how busy and how fast it is, how many of its calls
- * succeeded lately, and since when it is warming up. Counts are exact; what is measured may lose a value when several
- * threads note one at once.
+ * A group's record of one instance, apart from its ejections: its load, latency, recent success rate and warm-up.
+ * Counts are exact; a latency sample may be lost when several threads record one at once.
  */
 final class MemberRecord {
-    /** After this time without a new value, half of a measured latency is forgotten, so that a slow instance is tried again. */
+    /**
+     * After this time without a new value, half of a measured latency is forgotten, so that a slow instance is tried
+     * again.
+     */
     private static final double HALF_LIFE_NANOS = 10e9;
 
     private static final double SMOOTHING = 0.2;
@@ -65,13 +67,13 @@ final class MemberRecord {
     /** When it failed and came back. */
     final Lifeline lifeline;
 
-    /** Where that is counted; null until it is. */
+    /** The totals to which the lifeline contributes; null until it is registered. */
     volatile PoolLifelines.@Nullable Line line;
 
     /** Whether it lacks the state of the others, where instances have one. */
     volatile boolean behind;
 
-    /** The calls without a majority that it has to make up for. */
+    /** The calls without a majority that it has to catch up on. */
     final Queue<CapturedContext.Task> missed = new ConcurrentLinkedQueue<>();
 
     MemberRecord(Object instance, MemberId id, @Nullable DiscoveredMember discovered, long since) {
@@ -123,7 +125,7 @@ final class MemberRecord {
         return discovered == member;
     }
 
-    /** A call or its probes have failed. */
+    /** Records that a call or the probes have failed. */
     void fails(long now) {
         lifeline.fails(now);
         PoolLifelines.Line counted = line;
@@ -132,7 +134,7 @@ final class MemberRecord {
         }
     }
 
-    /** What probes say of it. */
+    /** Returns its probe state. */
     synchronized Pulse pulse(ProbePlan plan) {
         Pulse known = pulse;
         if (known == null) {
@@ -142,7 +144,7 @@ final class MemberRecord {
         return known;
     }
 
-    /** A call failed, in a group that minds how often that is. */
+    /** Counts a failed call, in a group that ejects by success rate. */
     void failed(Throwable failure) {
         failures.incrementAndGet();
         lastFailure = failure;
@@ -153,20 +155,20 @@ final class MemberRecord {
         return lastFailure;
     }
 
-    /** A call took so long. */
+    /** Records the latency of a call. */
     void took(long nanos, long now) {
         double before = latencyNanos;
         latencyNanos = before == 0 ? Math.max(1, nanos) : before + SMOOTHING * (nanos - before);
         measuredAt = now;
     }
 
-    /** How long calls take, as far as that is remembered; 0 if it is not known. */
+    /** Returns the smoothed latency, decayed by its age; 0 if it is unknown. */
     double latencyNanos(long now) {
         double known = latencyNanos;
         return known == 0 ? 0 : known * Math.pow(0.5, (now - measuredAt) / HALF_LIFE_NANOS);
     }
 
-    /** It is to get fewer calls for a while. */
+    /** Starts the warm-up, during which it gets fewer calls. */
     void warmUp(long now) {
         warmingSince = now;
         warming = true;

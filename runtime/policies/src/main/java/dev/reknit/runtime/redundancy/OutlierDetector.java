@@ -11,28 +11,28 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which instances of a group are fit, judged by how calls went: passive ejection, or outlier
- * detection by consecutive failures [1, 2]. Decides only; the time is an argument.
+ * Decides which instances of a group are fit, from the outcomes of calls: passive ejection, or outlier detection by
+ * consecutive failures [1, 2]. It reads no clock; the time is an argument.
  *
- * <p>An instance is <em>ejected</em> once it has failed {@code ejectAfter} times in a row, for the
- * ejection time multiplied by how many ejections followed one another without a success in between.
- * After that it is <em>on trial</em>: one call takes it and keeps others away for as long as the
- * ejection was. Success returns it and forgets all; failure ejects it again, for longer; a call
- * that ends in neither hands the trial to the next call; the trial of a call that never ends lapses
- * with the time it keeps others away.
+ * <p>An instance is <em>ejected</em> after {@code ejectAfter} consecutive failures, for the ejection time multiplied by
+ * the number of ejections since its last success. After that it is <em>on trial</em>: one call claims it, and excludes
+ * other calls for as long as the ejection lasted. A success returns the instance and clears its record. A failure
+ * ejects it again, for longer. A call with neither outcome passes the trial to the next call, and the trial of a call
+ * that never ends expires.
  *
- * <p>At no time is more than the allowed share of a group kept away, ejected or on trial. A failing
- * instance beyond the share is <em>demoted</em> for the ejection time: it is tried after those that work. When a
- * group shrinks, those closest to their return come back early, the first in the group among equals. When no fit instance is left to try, or fewer are in use than must be,
- * the ejected ones are tried all the same (panic mode in [1]): better a doubtful answer than none.
+ * <p>No more than the allowed share of a group is ever excluded, whether ejected or on trial. A failing instance beyond
+ * that share is <em>demoted</em> for the ejection time: it is tried after the healthy ones. When a group shrinks, the
+ * instances closest to their return come back early; ties go to the first in the group. When no fit instance is left to
+ * try, or fewer than the panic threshold are in use, ejected instances are tried anyway (panic mode in [1]), since a
+ * doubtful answer is better than none.
  *
- * <p>Two things differ from [1] and [2]: a trial is exclusive, and after one, a single failure
- * ejects, as in a half-open circuit breaker; and success forgets all earlier ejections at once,
- * where those count them down over time, because here every call that counts is observed.
+ * <p>Two things differ from [1] and [2]. A trial is exclusive, and a single failure in it ejects, as in a half-open
+ * circuit breaker. And a success clears all earlier ejections at once instead of counting them down over time, because
+ * every relevant call is observed here.
  *
- * <p>Instances are told apart by identity; one that has left the group is forgotten at the next choice. Only instances with failures have an entry, so all is clean while all is
- * well. A choice costs a few look-ups for each instance of the group. Safe for use by several
- * threads; the lock is never held while foreign code runs.
+ * <p>Instances are compared by identity; one that has left the group is forgotten at the next choice. Only instances
+ * with failures have an entry. A choice costs a few lookups per instance of the group. Thread-safe; application code
+ * never runs under the lock.
  *
  * <ol>
  *   <li>Envoy proxy, <cite>Outlier detection</cite> and <cite>Panic threshold</cite>, architecture overview.
@@ -48,7 +48,7 @@ final class OutlierDetector {
     /** By identity. Guarded by this. */
     private final Map<Object, Entry> entries = new IdentityHashMap<>();
 
-    /** The group that all entries are known to be of; null if that is to be looked at. Guarded by this. */
+    /** The group that is known to contain all entries; null if that must be checked again. Guarded by this. */
     private Object @Nullable [] latest;
 
     /** Whether there are no entries; read without the lock. */
@@ -57,7 +57,7 @@ final class OutlierDetector {
     /** Whether an instance is ejected, on trial or awaits it. Guarded by this. */
     private boolean anyEjected;
 
-    /** Whether too few are in use; whether that is news. Guarded by this. */
+    /** Whether too few instances are in use, and whether that is yet to be reported. Guarded by this. */
     private boolean panics;
 
     private boolean panicBegan;
@@ -71,7 +71,7 @@ final class OutlierDetector {
      */
     record Ejection(int failures, long nanos, int left) {}
 
-    /** What is known of an instance that failed. */
+    /** The record of an instance that has failed. */
     private static final class Entry {
         int failures;
 
@@ -80,7 +80,7 @@ final class OutlierDetector {
          */
         int ejections;
 
-        /** Others keep away until then. */
+        /** The time until which other calls avoid the instance. */
         long until;
 
         boolean onTrial;
@@ -90,7 +90,10 @@ final class OutlierDetector {
 
         long demotedUntil;
 
-        /** Whether it was ejected though it may answer, and was not chosen since: calls from before do not return it. */
+        /**
+         * Whether it was ejected for a reason other than consecutive failures, and not chosen since. Successes of calls
+         * that began earlier do not return it.
+         */
         boolean firm;
 
         boolean keptAway(long now) {
@@ -102,9 +105,7 @@ final class OutlierDetector {
         this.settings = settings;
     }
 
-    /**
-     * Whether no instance has a failure to its name, so that nothing needs choosing or recording.
-     */
+    /** Returns whether no instance has a recorded failure, so that nothing needs choosing or recording. */
     boolean clean() {
         return clean;
     }
@@ -186,7 +187,7 @@ final class OutlierDetector {
     /** Picks one of several instances. Called with the lock held, so it must not run code of the application. */
     @FunctionalInterface
     interface Pick {
-        /** One of these indices in the group, of which there is at least one. */
+        /** Returns one of the candidate indices, of which there is at least one. */
         int of(int[] candidates);
     }
 
@@ -209,7 +210,9 @@ final class OutlierDetector {
         return choice;
     }
 
-    /** Chooses all instances that are fit, as {@link #choose} does for one; all that were not tried if none of them is. */
+    /**
+     * Chooses all instances that are fit, as {@link #choose} does for one; all that were not tried if none of them is.
+     */
     synchronized int[] chooseAll(Object[] group, boolean[] tried, boolean[] down, long now) {
         int[] fit = fit(group, tried, down, now);
         for (int each : fit) {
@@ -266,7 +269,7 @@ final class OutlierDetector {
         }
     }
 
-    /** Whether ejected instances get calls since too few are left, and nobody was told so yet. */
+    /** Returns true once when panic mode has begun, so that it is reported once. */
     synchronized boolean isNewPanic() {
         boolean began = panicBegan;
         panicBegan = false;
@@ -343,7 +346,7 @@ final class OutlierDetector {
         }
     }
 
-    /** How an instance stands. */
+    /** Returns the state of an instance, for monitoring. */
     synchronized Member view(Object instance, String name, long now) {
         Entry entry = entries.get(instance);
         if (entry == null) {

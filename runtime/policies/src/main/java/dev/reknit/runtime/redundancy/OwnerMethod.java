@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A method of the class with a redundant field that says something of instances or results: what {@code accept}, {@code
- * weight} and {@code agree} name.
+ * A method of the class with a redundant field that judges instances or results, as named by {@code accept},
+ * {@code weight} or {@code agree}.
  *
  * @param parameter the type of its parameters
  */
@@ -71,7 +71,7 @@ record OwnerMethod(Invoker invoker, Class<?> parameter, Method method) {
         return MethodType.methodType(type).wrap().returnType();
     }
 
-    /** Whether it has something to say of these. */
+    /** Returns whether the method's parameter type accepts these values. */
     boolean takes(@Nullable Object... values) {
         Class<?> type = boxed(parameter);
         for (Object each : values) {

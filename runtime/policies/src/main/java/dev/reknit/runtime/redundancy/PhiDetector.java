@@ -21,7 +21,7 @@ final class PhiDetector {
     private long last;
     private boolean heard;
 
-    /** Whether the time since the last heartbeat says nothing of how long it usually is. */
+    /** Whether the time since the last heartbeat is unrepresentative, and must not be learned. */
     private boolean unusual;
 
     /**
@@ -34,7 +34,7 @@ final class PhiDetector {
         variance = Math.pow(expectedNanos / 4.0, 2);
     }
 
-    /** There was a heartbeat. */
+    /** Records a heartbeat. */
     void heartbeat(long now) {
         if (heard && !unusual) {
             double difference = now - last - mean;
@@ -46,7 +46,7 @@ final class PhiDetector {
         unusual = false;
     }
 
-    /** Whoever listens was late itself, or the instance was down: the silence until now says nothing. */
+    /** Disregards the silence so far, because the observer was late itself or the instance was down. */
     void forgive(long now) {
         last = now;
         unusual = true;
@@ -56,7 +56,7 @@ final class PhiDetector {
         return heard;
     }
 
-    /** How sure it is that no heartbeat will come; 0 before the first. */
+    /** Returns the suspicion level phi; 0 before the first heartbeat. */
     double phi(long now) {
         if (!heard) {
             return 0;

@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The lifelines of a redundant field and of its instances, added up by name over all objects of the class. Totals outlast the
- * objects, and instances that leave and come back. Safe for use by several threads.
+ * The availability records ({@link Lifeline}s) of a redundant field and of its instances, summed by name over all
+ * objects of the class. The totals survive the objects, and instances that leave and come back. Thread-safe.
  */
 final class PoolLifelines {
-    /** Of instances that have left, so many are remembered. */
+    /** The maximum number of departed instances that are remembered. */
     private static final int MOST_ABSENT = 100;
 
     private final Environment environment;
@@ -37,7 +37,7 @@ final class PoolLifelines {
             this.lifeline = lifeline;
         }
 
-        /** Lets its meters be read. Not to be called with a lock, since exporters are told. */
+        /** Publishes its meters. Must not be called under a lock, since exporters are notified. */
         void show() {
             if (!shown) {
                 shown = true;
@@ -94,7 +94,7 @@ final class PoolLifelines {
         }
     }
 
-    /** As {@link Lifeline#seen}; a window has only the lines that go on. */
+    /** As {@link Lifeline#seen}. A finite window includes only the lines that have not ended. */
     synchronized Lifeline.Tally seen(String name, long now, long windowNanos) {
         sweep();
         Subject subject = subjects.get(name);

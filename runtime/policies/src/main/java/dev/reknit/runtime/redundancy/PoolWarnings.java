@@ -13,9 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Tells, once for each field, what cannot act on the instances that it was given. Safe for use by several threads. */
+/** Warns, once per field, of settings that cannot take effect on its instances. Thread-safe. */
 final class PoolWarnings {
-    /** So many changes in a row that leave no instance are no deployment. */
+    /** This many consecutive complete replacements suggest a source that creates new instances on each read. */
     private static final int RENEWALS = 10;
 
     private final FieldPlan plan;
@@ -26,7 +26,7 @@ final class PoolWarnings {
         this.plan = plan;
     }
 
-    /** A group has other instances than before. */
+    /** Checks a group whose instances have changed. */
     void look(Roster now, @Nullable Roster before, Environment environment) {
 
         Arrays.stream(now.instances())

@@ -26,7 +26,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** The groups of a redundant field that have been called, to look at; held weakly. Safe for use by several threads. */
+/** Monitoring for one redundant field: the groups that have been called, held weakly. Thread-safe. */
 final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
     private final Environment environment;
     private final Set<Group> groups = Collections.newSetFromMap(new WeakHashMap<>());
@@ -61,7 +61,7 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
         environment.metrics().show(meters);
     }
 
-    /** Shows a group from now on; what counts its faults. */
+    /** Registers a group, and returns the monitor of its field. */
     static Pools show(Group group, FieldPlan plan, Environment environment) {
         Pools pools = environment.states().ofField(plan.site(), Pools.class, () -> new Pools(environment, plan));
         synchronized (pools.groups) {
@@ -70,7 +70,7 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
         return pools;
     }
 
-    /** Tells those who look at the program that there is this field. */
+    /** Announces this field to observers, once. */
     void tellOnce(Class<?> owner, Environment environment) {
         if (!told.getAndSet(true)) {
             environment.shown(owner);
@@ -85,7 +85,7 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
         }
     }
 
-    /** A replica has taken the place of another. */
+    /** Records the duration of a failover between replicas. */
     void failedOver(long nanos) {
         meters.histogram(Catalogue.FAILOVER_DURATION).record(nanos);
     }
@@ -96,7 +96,7 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
         }
     }
 
-    /** Of all objects of the class together. */
+    /** Returns the availability totals over all objects of the class. */
     @Override
     public List<Lifetimes> lifetimes(long now, long windowNanos) {
         List<Roster> rosters =
@@ -125,7 +125,7 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
         return lifelines.add(meters.subject(), group, whole);
     }
 
-    /** Counts those of the instances that have joined a group, and no longer those of the ones that have left. */
+    /** Starts counting the failures of instances that have joined a group, and stops for those that have left. */
     void watch(Group group, Roster now, @Nullable Roster before) {
         Set<MemberRecord> left = new HashSet<>(before == null ? List.of() : before.records());
         for (MemberRecord each : now.records()) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The numbers of a {@link Probe} as written, and the rules which of them are allowed.
+ * The numeric attributes of a {@link Probe}, and their validation.
  *
  * @hidden Internal; not part of the API.
  */

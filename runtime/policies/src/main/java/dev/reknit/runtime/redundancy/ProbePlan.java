@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the {@link Probe} of an interface asks for, checked. */
+/** The validated settings of a {@link Probe}. */
 record ProbePlan(Invoker invoker, long intervalNanos, long timeoutNanos, int rise, int fall, double phi) {
     private static final List<Class<?>> RESULTS =
             List.of(boolean.class, void.class, InetSocketAddress.class, URI.class);

@@ -3,9 +3,9 @@ package dev.reknit.runtime.redundancy;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** What probes say of one instance: whether it is up, by successes and failures in a row or by its silence. Safe for use by several threads. */
+/** The probe state of one instance: whether it is up, judged by consecutive results or by its silence. Thread-safe. */
 final class Pulse {
-    /** The probes that have not ended, those that were given up among them. */
+    /** The number of probes that have not ended, including abandoned ones. */
     final AtomicInteger underWay = new AtomicInteger();
 
     private final ProbePlan plan;
@@ -23,20 +23,20 @@ final class Pulse {
         this.silence = new PhiDetector(plan.intervalNanos());
     }
 
-    /** Whether a new probe may begin; it is then going on. */
+    /** Marks a probe as running. Returns false if one already is. */
     synchronized boolean begin() {
         boolean free = !probing;
         probing = true;
         return free;
     }
 
-    /** A probe succeeded; whether the instance is up since then. */
+    /** Records a successful probe, and returns whether it has brought the instance up. */
     synchronized boolean succeeded(long now) {
         probing = false;
         failures = 0;
         successes++;
         if (down || now - judgedAt > 2 * plan.intervalNanos()) {
-            silence.forgive(now); // Learned, the gap would hide the next death for as long.
+            silence.forgive(now); // Learning this gap would delay the next detection by as much.
         }
         silence.heartbeat(now);
         if (!down || successes < plan.rise()) {
@@ -46,7 +46,7 @@ final class Pulse {
         return true;
     }
 
-    /** A probe failed; whether the instance is down since then. */
+    /** Records a failed probe, and returns whether it has taken the instance down. */
     synchronized boolean failed() {
         probing = false;
         successes = 0;
@@ -61,8 +61,8 @@ final class Pulse {
     /**
      * Judges the silence of an instance.
      *
-     * @param wasLate whether this judge was late itself, and cannot know how long the silence was
-     * @return why the instance is down since now; null if nothing has changed
+     * @param wasLate whether this check ran late, so that the length of the silence is unknown
+     * @return the reason if the instance has just gone down; otherwise null
      */
     synchronized @Nullable String judge(long now, boolean wasLate) {
         if (plan.phi() == 0) {

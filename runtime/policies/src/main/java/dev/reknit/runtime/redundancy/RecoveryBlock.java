@@ -19,15 +19,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries alternates of a method until one passes the acceptance test: a recovery block [1]. What one
- * attempt after another does is {@link RecoveryLayer}'s. Immutable.
+ * Tries the alternates of a method until one passes the acceptance test: a recovery block [1]. {@link RecoveryLayer}
+ * runs the attempts of one call. Immutable.
  *
- * <p>An alternate is called as any caller would: if it is guarded itself, its policies apply. State
- * is put back between attempts only by policies that lie inside, such as {@code @Checkpointed}.
+ * <p>An alternate is called like any other method: if it is guarded itself, its policies apply. State is rolled back
+ * between attempts only by inner policies, such as {@code @Checkpointed}.
  *
  * <ol>
- *   <li>Randell, <cite>System structure for software fault tolerance</cite>, IEEE Transactions on
- *       Software Engineering SE-1(2), 1975.
+ *   <li>Randell, <cite>System structure for software fault tolerance</cite>, IEEE Transactions on Software Engineering
+ *       SE-1(2), 1975.
  * </ol>
  */
 final class RecoveryBlock implements Policy {

@@ -22,7 +22,7 @@ final class RecoveryLayer implements Layer {
         this.attempted = run.method().name();
     }
 
-    /** An outer layer begins anew: with the method itself. */
+    /** Starts again with the method itself, since an outer policy may repeat the whole block. */
     @Override
     public @Nullable CompletionStage<?> before() {
         failures.clear();

@@ -12,14 +12,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Redundant} field of a woven class: a constant of the class that makes what the field
- * holds. For each object that is an instance of the field's interface that stands for a group of
- * its own; for a static field there is one.
+ * A {@link Redundant} field of a woven class: a constant of the class that creates the field's value. That value is a
+ * proxy for the field's interface, with its own group of members for each object, or one group for a static field.
  *
- * <p>The instances are not asked for before the first call, as the fields of the object are not set
- * when it is made. Nor is the annotation read before: an attribute that is not allowed makes each
- * call fail with a sentence that names it, and construction goes on. Safe for use by several
- * threads.
+ * <p>The members are not requested before the first call, since the object's fields are not yet set when the proxy is
+ * created. An invalid attribute does not fail construction: each call fails with a message that names it. Thread-safe.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -29,7 +26,7 @@ public final class RedundantField {
     private volatile @Nullable Field field;
     private volatile @Nullable FieldPlan plan;
 
-    /** Makes what the field holds; null before it was generated, and where that is impossible. */
+    /** Creates the proxies; null before the class was generated, or if that is impossible. */
     private FrontWriter.@Nullable Factory factory;
 
     private boolean probed;
@@ -42,7 +39,7 @@ public final class RedundantField {
     }
 
     /**
-     * Creates the constant. Called by the initializer of a woven class, so it does next to nothing.
+     * Creates the constant. The initializer of a woven class calls this, so all work is deferred.
      *
      * @param lookup the woven class and its rights
      * @param fieldName the name of the field
@@ -52,15 +49,12 @@ public final class RedundantField {
     }
 
     /**
-     * Makes what the field holds. Calls may be made on it by several threads if each instance bears
-     * that. An exception of an instance reaches the caller as the same object, but for a checked
-     * one that the interface does not declare:
-     * {@link java.lang.reflect.UndeclaredThrowableException} then has it as its cause, as from any
-     * proxy of the JDK.
+     * Creates the value of the field. It is thread-safe if each member is. A member's exception reaches the caller
+     * unchanged, except for a checked one that the interface does not declare, which is wrapped in an
+     * {@link java.lang.reflect.UndeclaredThrowableException}, as by a JDK proxy.
      *
-     * @param owner the object that the field is in; null for a static field
-     * @throws IllegalArgumentException if the field's type is not an interface that a proxy can
-     *     implement
+     * @param owner the object that has the field; null for a static field
+     * @throws IllegalArgumentException if the field's type is not an interface that a proxy can implement
      */
     public Object instance(@Nullable Object owner) {
         Class<?> type = field().getType();
@@ -82,7 +76,7 @@ public final class RedundantField {
             try {
                 return known.create(group);
             } catch (Throwable impossible) {
-                // A proxy does the same, only slower.
+                // A JDK proxy does the same, only slower.
             }
         }
         return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, group);
@@ -110,7 +104,10 @@ public final class RedundantField {
         return factory;
     }
 
-    /** Objects begin with different instances, since each may make only one call. Not in tests, which would depend on their order. */
+    /**
+     * Objects begin with different instances, since each may make only one call. Not in tests, which would depend on
+     * their order.
+     */
     int firstTurn() {
         return Environment.current() == Environment.system() ? groups.getAndIncrement() : 0;
     }

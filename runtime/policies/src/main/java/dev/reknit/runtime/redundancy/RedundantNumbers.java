@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The numbers of a {@link Redundant} as written, and the rules which of them are allowed. The runtime takes them
- * from the annotation, the weaver from the class file; both ask here.
+ * The numeric attributes of a {@link Redundant}, and their validation. Shared by the runtime, which reads them from the
+ * annotation, and the weaver, which reads them from the class file.
  *
  * @hidden Internal; not part of the API.
  */

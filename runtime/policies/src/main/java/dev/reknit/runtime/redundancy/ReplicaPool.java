@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas of one object as a pool: they are judged, ejected, counted and shown as the instances behind a field are. Calls and
- * state are the business of the module for durable objects, which knows replicas here by their numbers. Not for applications.
+ * Treats the replicas of one object as a pool: they are judged, ejected, counted and monitored like the instances
+ * behind a field. The durable module makes the calls and transfers the state, and identifies replicas by number.
  *
  * @hidden Internal; not part of the API.
  */
@@ -35,9 +35,9 @@ public final class ReplicaPool {
     }
 
     /**
-     * What makes the pool of each object of a class.
+     * Returns the factory for the pools of a class's objects.
      *
-     * @throws IllegalArgumentException if the annotation names a method that is not there
+     * @throws IllegalArgumentException if the annotation names a method that does not exist
      */
     public static Supplier<ReplicaPool> of(MethodHandles.Lookup lookup, Redundant redundant) {
         RedundantField field = RedundantField.ofReplicas(lookup, redundant);
@@ -52,7 +52,7 @@ public final class ReplicaPool {
         return plan.site();
     }
 
-    /** What events call a replica. */
+    /** Returns the name of a replica in events. */
     public String name(int replica) {
         return names.get(replica);
     }
@@ -66,7 +66,7 @@ public final class ReplicaPool {
         return new Round(new Failover(group, plan, plan.target(method), NO_ARGUMENTS), alike);
     }
 
-    /** What the replicas make of one call, each at most once. For one thread. */
+    /** The outcomes of one call on the replicas, at most one each. Not thread-safe. */
     public final class Round {
         private final Failover failover;
         private final Ballot ballot;
@@ -109,17 +109,17 @@ public final class ReplicaPool {
             return FailoverRule.stops(failure, true);
         }
 
-        /** What is wrong with a result; null if nothing is. What the application's test throws is thrown. */
+        /** Returns why {@code accept} rejects a result, or null. An exception of that method is propagated. */
         public @Nullable ResultRejectedException wrong(int replica, @Nullable Object result) throws Throwable {
             return failover.wrong(failover.choice(replica), result);
         }
 
-        /** A replica has answered well. */
+        /** Records a success of a replica. */
         public void succeeded(int replica) {
             failover.succeeded(failover.choice(replica));
         }
 
-        /** A replica has failed. */
+        /** Records a failure of a replica. */
         public void failed(int replica, Throwable failure) {
             failover.note(
                     failover.choice(replica),
@@ -127,17 +127,17 @@ public final class ReplicaPool {
                     failure);
         }
 
-        /** Another replica is the primary, which took so long. */
+        /** Records how long it took to make another replica the primary. */
         public void failedOver(long nanos) {
             group.health(plan).numbers().failedOver(nanos);
         }
 
-        /** What the caller gets when all have failed. */
+        /** Creates the exception for a call that has failed on all replicas. */
         public RuntimeException exhausted() {
             return failover.exhausted();
         }
 
-        /** Counts a result or a failure as a vote. What the application's comparison throws is thrown. */
+        /** Counts a result or a failure as a vote. An exception of the application's comparison is propagated. */
         public void vote(int replica, @Nullable Object result, @Nullable Throwable failure) throws Throwable {
             ballot.add(new Vote(failover.choice(replica), 1, result, failure));
         }
@@ -167,7 +167,7 @@ public final class ReplicaPool {
             }
         }
 
-        /** What the caller gets when no answer has a majority. */
+        /** Creates the exception for a call whose answers have no majority. */
         public RuntimeException noMajority() {
             return ballot.isEmpty() ? exhausted() : failover.noMajority(ballot);
         }

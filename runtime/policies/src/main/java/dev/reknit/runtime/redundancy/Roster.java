@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of a group as they were at one moment, each once, with what is noted of them. Immutable but for the
- * records, which an instance takes along to the next roster.
+ * A snapshot of a group's distinct instances, with their records. Immutable except for the records, which carry over to
+ * the next roster.
  */
 final class Roster {
     private final Object[] instances;
@@ -20,7 +20,7 @@ final class Roster {
     /** Completes when calls need not wait for first probes any longer. */
     final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
 
-    /** A list with these instances that never changes; null if none was met. Any thread may find that out again. */
+    /** An immutable list that is known to hold these instances, or null. A benign race: any thread may set it. */
     private @Nullable Object fixed;
 
     private Roster(Object[] instances, MemberRecord[] records) {
@@ -89,7 +89,10 @@ final class Roster {
         }
     }
 
-    /** Whether what a source gave has the same instances in the same order, as far as that can be said without a copy. */
+    /**
+     * Returns whether a source's value has the same instances in the same order, as far as that is visible without a
+     * copy.
+     */
     boolean holds(Object given) {
         if (given == fixed) {
             return true;

@@ -6,12 +6,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of several instances one call goes to, by strategy, weights and key.
+ * Selects the instance for one call, by strategy, weights and key.
  *
- * <p>Turns with weights follow the golden ratio: the fractional parts of its multiples are spread evenly, so in any
- * stretch of calls each instance has about its share [1]. A key goes to the instance with the highest score, which is
- * drawn for each pair of key and instance and scaled by the weight: rendezvous hashing [2]. So an instance that leaves
- * moves only the keys that it had.
+ * <p>Weighted round robin follows the golden ratio: the fractional parts of its multiples are spread evenly, so each
+ * instance gets about its share of any run of calls [1]. A key goes to the instance with the highest score, a hash of
+ * key and instance that is scaled by the weight: rendezvous hashing [2]. So when an instance leaves, only its own keys
+ * move.
  *
  * <ol>
  *   <li>Knuth, <cite>The Art of Computer Programming</cite>, volume 3, section 6.4, theorem S.
@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  *       Networking 6(1), 1998.
  * </ol>
  *
- * @param turn grows by one from call to call
- * @param key what calls are told apart by; null for none
- * @param weights of the instances of the roster, 0 or more; null if all are the same
- * @param random what is drawn comes from here
+ * @param turn a counter that increases by one per call
+ * @param key the routing key; null for none
+ * @param weights the weights of the roster's instances, 0 or more; null if all are equal
+ * @param random the source of random choices
  */
 record Selector(
         Strategy strategy,
@@ -34,7 +34,7 @@ record Selector(
         long now) {
     private static final double GOLDEN = 0.6180339887498949;
 
-    /** One of several indices, of which there is at least one. */
+    /** Returns one of the candidate indices, of which there is at least one. */
     int pick(int[] candidates) {
         if (candidates.length == 1) {
             return candidates[0];
@@ -68,7 +68,7 @@ record Selector(
         return weights == null ? 1 : weights[index];
     }
 
-    /** The first that has a weight; one that weighs less than 1 is passed over now and then. */
+    /** Returns the first candidate with a weight. One that weighs less than 1 is taken with that probability. */
     private int first(int[] candidates) {
         for (int each : candidates) {
             double weight = weight(each);
@@ -84,7 +84,7 @@ record Selector(
         return position - Math.floor(position);
     }
 
-    /** The one that stands at a fraction of the whole weight. */
+    /** Returns the candidate at a fraction of the cumulative weight. */
     private int share(int[] candidates, double fraction) {
         double total = 0;
         for (int each : candidates) {
@@ -110,7 +110,7 @@ record Selector(
         return load(other) < load(one) ? other : one;
     }
 
-    /** A second choice of at least two, by weight as the first. */
+    /** Draws a second, different candidate by weight. */
     private int another(int[] candidates, int one) {
         int[] others = new int[candidates.length - 1];
         int count = 0;
@@ -161,7 +161,7 @@ record Selector(
         return best;
     }
 
-    /** Those of arrays and constants would differ from object to object, or from process to process. */
+    /** The hash codes of arrays and enum constants would differ between objects or processes. */
     private static int hash(Object key) {
         if (key instanceof Enum<?> constant) {
             return constant.name().hashCode();

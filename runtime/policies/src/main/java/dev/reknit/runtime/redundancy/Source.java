@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link dev.reknit.Redundant#from()} names: gives the instances of a group, anew at each
- * call. In each class, beginning with the field's own, a method comes before a field. Immutable.
+ * The method or field that {@link dev.reknit.Redundant#from()} names, which supplies a group's instances at each call.
+ * The search starts at the field's own class; within a class, a method takes precedence over a field. Immutable.
  */
 final class Source {
     private final String place;
@@ -107,18 +107,17 @@ final class Source {
         }
     }
 
-    /** Whether it will never give other instances than those of a list that it gave. */
+    /** Returns whether the source can never supply other instances than those in the given list. */
     boolean isForGood(Object given) {
         return isFinal && InstanceReader.isFixed(given);
     }
 
     /**
-     * Reads it.
+     * Reads the source, and unwraps a supplier.
      *
-     * @return an {@link Iterable}, array or {@link java.util.stream.Stream}, if it is well-made;
-     *     never null nor a supplier of these
-     * @throws IllegalStateException if it gives null or throws a checked exception; an unchecked
-     *     one is thrown as the same object
+     * @return an {@link Iterable}, array or {@link java.util.stream.Stream}, if the source is valid; never null
+     * @throws IllegalStateException if the source returns null or throws a checked exception; an unchecked one is
+     *     propagated
      */
     Object read(@Nullable Object owner) {
         Object given;

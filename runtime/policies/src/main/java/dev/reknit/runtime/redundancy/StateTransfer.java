@@ -1,13 +1,14 @@
 package dev.reknit.runtime.redundancy;
 
 /**
- * Gives an instance of a pool the state of another. The module for durable objects makes one a {@linkplain
- * dev.reknit.runtime.Environment#part part} of each environment that has such objects. Not for applications, which have {@link dev.reknit.Stateful}.
+ * Copies the state of one pool instance to another. The durable module registers an implementation as a
+ * {@linkplain dev.reknit.runtime.Environment#part part} of each environment that has durable objects. Applications
+ * implement {@link dev.reknit.Stateful} instead.
  *
  * @hidden Internal; not part of the API.
  */
 public interface StateTransfer {
-    /** Whether each of some instances can be given the state of each other. */
+    /** Returns whether state can be copied between any two of the instances. */
     boolean isFor(Object[] instances);
 
     /** Replaces the state of an instance. */

@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds instances that fail more often than the others of their group: those whose share of successful calls lies more
- * than so many standard deviations below the mean of all, over an interval [1]. Judged by the first call that ends after the interval, so
- * a group without calls costs nothing.
+ * Finds instances that fail more often than the rest of their group: those whose success rate over an interval is more
+ * than a given number of standard deviations below the mean [1]. The first call that ends after the interval evaluates
+ * it, so an idle group costs nothing.
  *
  * <ol>
  *   <li>Envoy proxy, <cite>Outlier detection</cite>, "Success rate".
@@ -53,7 +53,7 @@ final class SuccessRates {
         this.intervalBegan = new AtomicLong(now);
     }
 
-    /** The outliers of the interval if that is over, and begins the next; else none. */
+    /** If the interval is over, returns its outliers and begins the next. Otherwise returns an empty list. */
     List<Outlier> judge(Roster roster, long now) {
         long began = intervalBegan.get();
         if (now - began < settings.intervalNanos() || !intervalBegan.compareAndSet(began, now)) {

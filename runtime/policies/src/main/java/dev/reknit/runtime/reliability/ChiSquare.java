@@ -1,12 +1,12 @@
 package dev.reknit.runtime.reliability;
 
 /**
- * Quantiles of the chi-square distribution with an even number of degrees of freedom, which are all that times between failures
- * need. With 2k degrees, the probability of more than x is that of fewer than k events in a Poisson process that has x/2
- * on average: a finite sum. It is inverted by halving an interval.
+ * Quantiles of the chi-square distribution for an even number of degrees of freedom, which suffices for times between
+ * failures. With 2k degrees, the probability of exceeding x equals that of fewer than k events in a Poisson process
+ * with mean x/2, which is a finite sum. It is inverted by bisection.
  */
 final class ChiSquare {
-    /** Terms further than so many standard deviations from the mean add nothing that a double could hold. */
+    /** Terms more than this many standard deviations from the mean are below the precision of a double. */
     private static final int DEVIATIONS = 10;
 
     private ChiSquare() {}
@@ -37,7 +37,10 @@ final class ChiSquare {
         return (low + high) / 2;
     }
 
-    /** The probability of more than x. Only the terms around the mean are taken, in proportion to each other, so the time grows with its root. */
+    /**
+     * Returns the probability of exceeding x. Only the terms around the mean are summed, relative to each other, so the
+     * time grows with the square root of x.
+     */
     private static double above(double x, long degrees) {
         double mean = x / 2;
         double reach = DEVIATIONS * (Math.sqrt(mean) + DEVIATIONS);

@@ -38,7 +38,10 @@ public record Estimate(Lifetimes seen, double confidence) {
         }
     }
 
-    /** Whether there were enough failures to estimate more than the order of magnitude. */
+    /**
+     * Returns whether the estimate is significant: there were enough failures to estimate more than the order of
+     * magnitude.
+     */
     public boolean isTelling() {
         return seen.failures() >= TELLING;
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * What earlier runs of a program have seen, as its stores tell. Not for applications. Safe for use by several threads.
+ * The failure statistics of earlier runs of an application, as recorded in its stores. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -20,17 +20,20 @@ public final class LifetimeHistory {
         this.environment = environment;
     }
 
-    /** That of an environment. */
+    /** Returns the history of an environment. */
     public static LifetimeHistory of(Environment environment) {
         return environment.part(LifetimeHistory.class, LifetimeHistory::new);
     }
 
-    /** What tells this run from others. */
+    /** Returns the random id of this run. */
     public long run() {
         return run;
     }
 
-    /** Takes the totals of a subject that an earlier run has written. Of several, that of the longest time is the newest. */
+    /**
+     * Adds the totals that an earlier run has written for a subject. Of several, the one that covers the longest time
+     * is kept.
+     */
     public synchronized void take(Lifetimes totals) {
         earlier.merge(
                 totals.subject(),
@@ -44,7 +47,7 @@ public final class LifetimeHistory {
                 .toList();
     }
 
-    /** The totals of all runs: the subjects of this one, then those that it has not met. */
+    /** Returns the totals of all runs: the subjects of this run, then those that only earlier runs have seen. */
     public List<Lifetimes> totals() {
         Map<String, Lifetimes> all = new LinkedHashMap<>();
         Lifetimes.of(environment).forEach(each -> all.put(each.subject(), each));

@@ -63,7 +63,7 @@ public record Lifetimes(
     }
 
     /**
-     * What a lifeline has seen.
+     * Converts the tally of a lifeline.
      *
      * @hidden Internal; not part of the API.
      */

@@ -26,9 +26,9 @@ public final class ReliabilityPlot {
     }
 
     /**
-     * Draws it.
+     * Draws the plot.
      *
-     * @param hours up to what time
+     * @param hours the end of the time axis
      */
     public static String svg(Estimate estimate, double hours) {
         return new ReliabilityPlot(estimate, hours).draw();
@@ -109,7 +109,7 @@ public final class ReliabilityPlot {
                 .replace(">", "&gt;");
     }
 
-    /** In the largest unit of which there is at least one. */
+    /** Formats a duration in the largest unit of which there is at least one. */
     public static String time(double hours) {
         if (Double.isNaN(hours)) {
             return "-";

@@ -4,17 +4,17 @@ package dev.reknit.runtime.reliability;
 public final class Structure {
     private Structure() {}
 
-    /** All parts are needed. */
+    /** Returns the reliability of a system that needs all parts. */
     public static double series(double... parts) {
         return atLeast(parts.length, parts);
     }
 
-    /** One part is enough. */
+    /** Returns the reliability of a system that needs any one part. */
     public static double parallel(double... parts) {
         return atLeast(1, parts);
     }
 
-    /** So many parts are enough: k of n. */
+    /** Returns the reliability of a system that needs k of its n parts. */
     public static double atLeast(int needed, double... parts) {
         // By the number of parts that work, of those seen so far.
         double[] working = new double[parts.length + 1];
