@@ -133,11 +133,11 @@ class ReferenceTest {
             names in a quorum                     | runtime.quorum.Acceptor.MOST_NAMES
             characters in a quorum value          | runtime.quorum.Quorum.LONGEST_VALUE
             events retained                       | runtime.jmx.LatestEvents.MOST
-            objects that methods have returned    | runtime.durable.changes.HandedOutParts.MOST
-            objects that calls have stored        | runtime.durable.changes.GivenParts.MOST
-            elements of a watched                 | runtime.durable.changes.HandedOutParts.MOST_ELEMENTS
+            objects that methods have returned    | runtime.durable.changes.WatchList.MAX_HANDED_OUT
+            objects that calls have stored        | runtime.durable.changes.WatchList.MAX_ARGUMENTS
+            elements of a watched                 | runtime.durable.changes.WatchList.MAX_ELEMENTS
             references searched                   | runtime.state.KeptParts.MAX_REFERENCES
-            seconds that shutdown waits           | runtime.durable.checkpoint.CheckpointTask.LONGEST_CLOSING_SECONDS
+            seconds that shutdown waits           | runtime.durable.checkpoint.CheckpointTask.MAX_SHUTDOWN_WAIT_SECONDS
             waits for an outbox                   | runtime.durable.Delivery.LONGEST_WAIT_SECONDS
             """)
     void limit_isThatOfTheCode(String quantity, String constant) throws Exception {

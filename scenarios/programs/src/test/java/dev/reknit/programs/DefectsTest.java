@@ -31,8 +31,8 @@ class DefectsTest {
     static final List<Defect> OF_OWNERSHIP = List.of(
             new Defect("a moved part keeps its owner", "ObjectTable", "claim", "takeOver|share"),
             new Defect("a former owner is not notified", "CallChanges", "isOurs", "notifyOthers"),
-            new Defect("a part that has come back is ignored", "CallChanges", "isOurs", "add"),
-            new Defect("dates in a moved part are not shared", "SharedParts", "", "shareUnmarkedIn"),
+            new Defect("a part that has come back is ignored", "CallChanges", "isOurs", "addShared"),
+            new Defect("dates in a moved part are not shared", "Takeovers", "", "shareUnmarkedIn"),
             new Defect("a copy counts as its original", "Keeper", "bound", "identityHashCode"),
             new Defect("a copier overwrites the mark", "ScopeTouches", "", "restoreIdentity"),
             new Defect("a rollback skips fields", "FieldsUndo", "undo", "reknit.undo"));
@@ -40,7 +40,7 @@ class DefectsTest {
     static final List<Defect> OF_CALLS = List.of(
             new Defect("the undo log is taken for the list of all changes", "Keeper", "written", "told"),
             new Defect("changes outside of calls are not logged before the next call", "CommandCall", "", "beforeCall"),
-            new Defect("parts that are handed out are not compared", "UnmarkedParts", "handedOut", "add"),
+            new Defect("parts that are handed out are not compared", "WatchList", "addRead", "addHandedOut"),
             new Defect("elements as arguments are copies", "Identities", "has", "numberOf"),
             new Defect("copied parts as arguments are not taken back", "Identities|TouchLog", "", "reachElement|touch"),
             new Defect("a returned call that throws is struck out", "Replay", "call", "isGivenUp", 1),

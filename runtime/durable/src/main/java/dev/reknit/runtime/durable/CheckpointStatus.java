@@ -47,11 +47,11 @@ public record CheckpointStatus(
 
     /** @hidden Internal; not part of the API. */
     public static CheckpointStatus of(DurableObject durable) {
-        Measures measures = durable.measures();
+        Measures measures = durable.context().measures();
         return new CheckpointStatus(
                 durable.toString(),
                 durable.store().toString(),
-                durable.state().name(),
+                durable.context().state().name(),
                 measures.changes(),
                 measures.checkpoints(),
                 measures.failures(),

@@ -173,7 +173,8 @@ public final class Checkpoints {
         if (replicated != null) {
             return CompletableFuture.runAsync(replicated.store()::save);
         }
-        return MovableObject.whileHere(object, () -> durable(object).request(CheckpointReason.ASKED, true));
+        return MovableObject.whileHere(
+                object, () -> durable(object).checkpointer().request(CheckpointReason.ASKED, true));
     }
 
     /**
@@ -224,10 +225,10 @@ public final class Checkpoints {
             public void on(Event event) {
                 Object alive = reference.get();
                 DurableObject durable = alive == null ? null : DurableObject.of(alive); // A reload replaces it.
-                if (durable == null || durable.isGone()) {
+                if (durable == null || durable.context().isGone()) {
                     environment.remove(this);
                 } else if (when.test(event)) {
-                    var unused = durable.request(CheckpointReason.EVENT, false);
+                    var unused = durable.checkpointer().request(CheckpointReason.EVENT, false);
                 }
             }
         });

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.checkpoint.CheckpointTask;
+import dev.reknit.runtime.durable.checkpoint.Checkpointer;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.NotDurableClasses;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The constant of a class that is {@link dev.reknit.Checkpointed} as a whole: where its objects become durable. The way from there: {@link
  * Durables} finds the store and sees that no other object is known by the same name and key; {@link DurableObject} is what is known of the object from then on;
- * {@link Recovery} gives it its state; {@link CheckpointTask} writes it. Safe for use by several threads.
+ * {@link Recovery} gives it its state; {@link Checkpointer} writes it. Safe for use by several threads.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

@@ -116,7 +116,7 @@ public final class ReadGate {
 
     /** Whether a method has to leave its call to {@link #read}. Tells of one that reads {@linkplain EarlyReads early}. */
     public boolean hasToAsk(Object self) {
-        EarlyReads.reading(self);
+        EarlyReads.reading(self, ReadGate.class);
         return replicated && isCalledFromOutside(self);
     }
 

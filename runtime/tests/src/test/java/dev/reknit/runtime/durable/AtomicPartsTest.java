@@ -176,10 +176,12 @@ class AtomicPartsTest {
     @Test
     void refusal_isNotRepeated() {
         try (World world = new World(disk)) {
-            Item item = new Room().add();
+            Room room = new Room();
+            Item item = room.add();
             AtomicInteger attempts = new AtomicInteger();
             assertThatThrownBy(() -> raise(item, attempts)).isInstanceOf(RefusedCallException.class);
             assertThat(attempts).hasValue(1);
+            assertThat(room.count()).isZero();
         }
     }
 

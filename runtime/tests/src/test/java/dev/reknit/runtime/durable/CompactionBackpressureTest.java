@@ -57,7 +57,7 @@ class CompactionBackpressureTest {
         }
 
         assertThat(store.index().size()).isLessThan(3 * LIMIT);
-        assertThat(store.durables()).allMatch(each -> each.betweenCalls(each::isSettled));
+        assertThat(store.durables()).allMatch(each -> each.calls().betweenCalls(each.context()::isSettled));
         resume.complete(true);
         assertThat(writes.get()).isTrue();
         assertThat(total.counted()).isEqualTo(USERS);

@@ -124,7 +124,7 @@ class StoresAndEndsTest {
         before.crash(disk, NOTHING_UNSAFE_KEPT);
         try (World after = new World(disk)) {
             DurableObject durable = java.util.Objects.requireNonNull(DurableObject.of(new Shelf("s")));
-            assertThat(durable.store().failureHistory().failures()).isEqualTo(1);
+            assertThat(durable.store().context().failureHistory().failures()).isEqualTo(1);
         }
     }
 

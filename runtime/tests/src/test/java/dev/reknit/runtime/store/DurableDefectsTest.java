@@ -52,12 +52,12 @@ class DurableDefectsTest {
             }),
             defect("no mark that a call was taken back", "CommandCall", "abort", "abort", ZERO),
             defect("the mark is not waited for", "CommandCall", "abort", "afterwards", SKIPPED),
-            defect("too much of the log is pruned", "DurableStore", "pruneLog", "neededFrom", plus(60)),
+            defect("too much of the log is pruned", "DurableStore", "pruneJournal", "neededFrom", plus(60)),
             defect("replay from one record too late", "Recovery", "fill", "position", plus(2)),
             defect("replay from one record too early", "Recovery", "fill", "position", plus(-1)),
-            defect("a checkpoint says a later position", "CheckpointTask", "takeChanges", "max", plus(2)),
-            defect("no declaration after a checkpoint", "CheckpointTask", "takeChanges", "cut", SKIPPED),
-            defect("what was changed outside of calls is not told", "UnsavedState", "written", "add", (code, call) -> {
+            defect("a checkpoint says a later position", "CheckpointTask", "encode", "max", plus(2)),
+            defect("no declaration after a checkpoint", "CheckpointTask", "encode", "cut", SKIPPED),
+            defect("what was changed outside of calls is not told", "OutsideWrites", "add", "offer", (code, call) -> {
                 SKIPPED.write(code, call);
                 code.visitInsn(Opcodes.POP);
                 code.visitInsn(Opcodes.ICONST_1);
@@ -66,7 +66,7 @@ class DurableDefectsTest {
                     "what was changed outside of journaled calls is not logged",
                     "CommandJournal",
                     "beforeCall",
-                    "differsFromLog",
+                    "differsFromJournal",
                     SKIPPED),
             defect("checkpoints in the log are not read", "LoggedCheckpoints", "readPart", "take", SKIPPED),
             defect("marks are not read", "LogIndex", "read", "aborted", (code, call) -> {
@@ -74,7 +74,7 @@ class DurableDefectsTest {
                 code.visitInsn(Opcodes.POP2);
                 code.visitInsn(Opcodes.POP);
             }),
-            defect("a checkpoint too many is deleted", "DurableStore", "prune", "keep", (code, call) -> {
+            defect("a checkpoint too many is deleted", "CheckpointFiles", "prune", "keep", (code, call) -> {
                 code.visitInsn(Opcodes.POP);
                 code.visitInsn(Opcodes.ICONST_0);
             })));
@@ -91,9 +91,9 @@ class DurableDefectsTest {
     static final List<Defect> DEFECTS_OF_EFFECTS = Sampled.of(List.of(
             defect("a rollback is not committed", "Compensation", "commitAndUnlock", "flush", SKIPPED),
             defect("acknowledged before the fsync", "RedoCall", "succeeded", "awaitCall", SKIPPED),
-            defect("the undo log is not read", "UnsavedState", "collect", "readForCommit", SKIPPED),
+            defect("the undo log is not read", "UnsavedState", "collect", "read", SKIPPED),
             defect("a rollback is not awaited", "Compensation", "await", "awaitDurable", SKIPPED),
-            defect("a file has a later position", "CheckpointTask", "takeChanges", "flushForFile", plus(3))));
+            defect("a file has a later position", "CheckpointTask", "encode", "commitBeforeFile", plus(3))));
 
     @ParameterizedTest
     @FieldSource("DEFECTS_OF_EFFECTS")

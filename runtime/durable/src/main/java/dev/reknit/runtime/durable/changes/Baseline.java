@@ -28,6 +28,9 @@ public final class Baseline {
     /** The position of a file that is durable, until {@link #adoptFile} takes it. */
     private volatile long writtenFile = NONE;
 
+    /** Whether the saved state has changes that a call on another object may still roll back. */
+    private volatile boolean provisional;
+
     /** Whether a record is newer than the file that was encoded last. */
     private boolean loggedSinceFile;
 
@@ -42,6 +45,17 @@ public final class Baseline {
     /** Returns whether the store may have nothing of the object. Called by any thread. */
     public boolean isConstructed() {
         return state == State.CONSTRUCTED;
+    }
+
+    /** Called by any thread. */
+    boolean isProvisional() {
+        return provisional;
+    }
+
+    void setProvisional(boolean now) {
+        if (provisional != now) { // Every commit gets here, and a volatile write is expensive.
+            provisional = now;
+        }
     }
 
     public void constructed() {
@@ -79,7 +93,7 @@ public final class Baseline {
         writtenFile = file;
     }
 
-    boolean hasWrittenFile() {
+    public boolean hasWrittenFile() {
         return writtenFile != NONE;
     }
 

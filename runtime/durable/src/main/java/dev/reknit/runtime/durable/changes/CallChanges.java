@@ -11,72 +11,68 @@ import dev.reknit.runtime.state.UndoLog;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads in the undo logs of calls what they have changed of one state, and notes that as {@linkplain UnsavedState unsaved}. For whoever has the object's lock. */
+/** Reads from the undo log which parts of one state a call has changed. Guarded by the object's lock. */
 public final class CallChanges implements ChangedObjects {
-    private final UnsavedState state;
     private final ObjectTable table;
-    private final UnmarkedParts unmarked;
-    private final CallDoubts doubts = new CallDoubts();
-    private final DurableParts parts;
+    private final PendingChanges pending;
+    private final WatchList watchList;
 
-    private Origin origin = Origin.OTHER_CODE;
+    private Source source = Source.ORDINARY;
+
+    /** Whether the entries that are being read have a change. */
     private boolean any;
 
-    /** Whether the call that goes on is known to have changed something. What had to be compared for that looks unchanged at its end. */
+    /** Whether an earlier reading has found a change of the running call. A compared part looks unchanged the next time. */
     private boolean anySoFar;
 
-    private enum Origin {
-        /** The opening of a journaled call, which copies, and has changed nothing yet. */
-        OPENING,
-        JOURNALED_CALL,
-        OTHER_CODE
+    /** The code that has written the entries, which decides what the copies of untracked parts among them mean. */
+    public interface Source {
+        /** A call whose changes are saved as values. */
+        Source ORDINARY = new Source() {};
+
+        /** Returns false if the copies were made before any code ran, so that only a known difference is a change. */
+        default boolean hasRun() {
+            return true;
+        }
+
+        /** Returns whether an object counts as changed if there is no saved version to compare it with. */
+        default boolean assumesChange() {
+            return true;
+        }
+
+        /** A copied part has changed. */
+        default void changedCopy(Object part) {}
+
+        /** An object was copied that was never saved. */
+        default void copiedUnsaved(Object object) {}
+
+        /** Unwoven code has changed a part that the next call would have compared. */
+        default void touchedCompared(Object part) {}
     }
 
-    CallChanges(UnsavedState state, ObjectTable table, UnmarkedParts unmarked) {
-        this.state = state;
+    CallChanges(ObjectTable table, PendingChanges pending, WatchList watchList) {
         this.table = table;
-        this.unmarked = unmarked;
-        this.parts = new DurableParts(state);
+        this.pending = pending;
+        this.watchList = watchList;
     }
 
-    public DurableParts parts() {
-        return parts;
-    }
-
-    public CallDoubts doubts() {
-        return doubts;
-    }
-
-    /** Whether what the opening of a journaled call has copied was changed before. */
-    public boolean readOpening(UndoLog log, int from) {
-        boolean changed = read(Origin.OPENING, log, from);
-        origin = Origin.OTHER_CODE; // The call may fail, and an atomic unit come next.
-        return changed;
-    }
-
-    /** Whether a call has changed anything that is within no other one on the object. */
-    public boolean readOutermost(UndoLog log, int from, boolean journaled) {
-        boolean changed = read(journaled ? Origin.JOURNALED_CALL : Origin.OTHER_CODE, log, from) || anySoFar;
+    /** Reads the entries of a call that is within no other call on the object; returns whether it has changed anything. */
+    public boolean readOutermost(Source of, UndoLog log, int from) {
+        boolean changed = read(of, log, from) || anySoFar;
         anySoFar = false;
         return changed;
     }
 
-    /** Reads the entries of a call that is about to commit. */
-    void readForCommit(UndoLog log, int from) {
-        boolean unused = read(Origin.OTHER_CODE, log, from);
-    }
-
-    /** A journaled call has returned within another one on the object. */
-    public void readInner(UndoLog log, int from) {
-        if (read(Origin.JOURNALED_CALL, log, from)) {
-            anySoFar = true;
-            state.changedByCall(doubts.isUnrepeatable());
-        }
+    /** Reads the entries of a call within another call on the object; returns whether it has changed anything. */
+    public boolean readInner(Source of, UndoLog log, int from) {
+        boolean changed = read(of, log, from);
+        anySoFar |= changed;
+        return changed;
     }
 
     /** As {@link dev.reknit.runtime.state.CommitListener#changedSoFar}. */
     public void readSoFar(Consumer<ChangedObjects> changes) {
-        begin(Origin.OTHER_CODE);
+        any = false;
         try {
             changes.accept(this);
         } catch (Throwable exhausted) {
@@ -84,33 +80,32 @@ public final class CallChanges implements ChangedObjects {
         }
         if (any) {
             anySoFar = true;
-            state.changedByCall(true);
+            pending.markUnlogged();
         }
     }
 
-    private boolean read(Origin of, UndoLog log, int from) {
-        begin(of);
+    /** Reads the entries from a mark on; returns whether they have a change. */
+    public boolean read(Source of, UndoLog log, int from) {
+        use(of);
+        any = false;
         try {
             log.changedSince(from, this);
         } catch (Throwable exhausted) {
             changedAnything();
         }
-        if (of == Origin.JOURNALED_CALL && table.writtenHash().takeUnsteadyOrder()) {
-            doubts.metUnsteadyOrder();
-        }
+        use(Source.ORDINARY); // An atomic unit reports its entries one by one.
         return any;
     }
 
-    /** To store a reference costs a fence with most collectors. */
-    private void begin(Origin of) {
-        if (origin != of) {
-            origin = of;
+    /** Storing a reference costs a fence with most collectors. */
+    private void use(Source next) {
+        if (source != next) {
+            source = next;
         }
-        any = false;
     }
 
     private void changedAnything() {
-        state.changedAnything();
+        pending.changedAnything();
         any = true;
     }
 
@@ -119,18 +114,17 @@ public final class CallChanges implements ChangedObjects {
         if (object instanceof Undo) {
             changedAnything();
         } else if (isOurs(object)) {
-            state.changed().changed(object);
+            pending.changed().changed(object);
             any = true;
-            changedGiven(object);
+            refreshWatched(object);
             if (isComparedByCalls(object)) {
-                boolean unused = table.isChanged(object, true); // What it holds now is what the call has left.
+                table.isChanged(object, true); // The next comparison starts from these contents.
             }
         }
     }
 
     private boolean isComparedByCalls(Object object) {
-        return (table.compares() && table.comparesLittle())
-                || (unmarked.isAnyHandedOut() && !HandedOutParts.isLarge(object));
+        return (table.compares() && table.comparesLittle()) || (watchList.hasHandedOut() && !WatchList.isLarge(object));
     }
 
     @Override
@@ -139,16 +133,16 @@ public final class CallChanges implements ChangedObjects {
             changed(array);
         } else {
             table.keeper().notifyOthers(array);
-            state.changed().changedElement(array, index);
+            pending.changed().changedElement(array, index);
             any = true;
-            changedGiven(array);
+            refreshWatched(array);
         }
     }
 
     @Override
     public void changed(Object collection, @Nullable Object key) {
         if (isOurs(collection)) {
-            state.changed().changed(collection, key);
+            pending.changed().changed(collection, key);
             any = true;
         }
     }
@@ -157,52 +151,46 @@ public final class CallChanges implements ChangedObjects {
     public void copied(Several all) {
         all.forEach(this::copied);
         if (all instanceof JournaledCall) {
-            all.forEach(unmarked::given);
+            all.forEach(watchList::addArgument);
         }
     }
 
     @Override
     public void copied(Object object) {
-        changedGiven(object);
+        refreshWatched(object);
         if (!table.watch(object) && table.isNew(object)) {
-            unmarked.meet(object);
+            watchList.addCandidate(object);
         }
-        if (table.isChanged(object, origin != Origin.OPENING)) {
-            if (origin == Origin.JOURNALED_CALL) {
-                doubts.changed(object);
-            }
+        if (table.isChanged(object, source.hasRun())) {
+            source.changedCopy(object);
             changed(object);
-        } else if (origin != Origin.OPENING && table.isNew(object)) {
-            any |= origin == Origin.OTHER_CODE; // No checkpoint says whether the call has changed it.
-            if (origin == Origin.JOURNALED_CALL && state.hasCheckpoint()) {
-                doubts.usedNew(object);
-            }
+        } else if (source.hasRun() && table.isNew(object)) {
+            any |= source.assumesChange();
+            source.copiedUnsaved(object);
         }
     }
 
     @Override
     public void touched(Object part) {
-        boolean unused = table.isChanged(part, true); // The next comparison starts from these contents.
-        if (origin == Origin.JOURNALED_CALL
-                && (table.comparesLittle() || unmarked.isAnyHandedOut() || unmarked.isAnyGiven())) {
-            // Here the next call would have found a write of another thread, which the new contents now hide.
-            doubts.changed(part);
+        table.isChanged(part, true); // The next comparison starts from these contents.
+        if (table.comparesLittle() || !watchList.isEmpty()) {
+            source.touchedCompared(part);
         }
         changed(part);
     }
 
     @Override
     public void touchedUnknown() {
-        any |= origin == Origin.OTHER_CODE;
+        any |= source.assumesChange();
     }
 
-    private void changedGiven(Object object) {
-        if (origin != Origin.OPENING) {
-            unmarked.changedByCall(object);
+    private void refreshWatched(Object object) {
+        if (source.hasRun()) {
+            watchList.changedByCall(object);
         }
     }
 
-    /** Notifies the other durable objects that may have a part, since their own calls do not know of its change. */
+    /** Also notifies the other durable objects that may have the part, since their own calls do not know of its change. */
     private boolean isOurs(Object object) {
         table.keeper().notifyOthers(object);
         if (!(object instanceof Marked marked) || table.keeper().keeps(marked)) {
@@ -210,15 +198,16 @@ public final class CallChanges implements ChangedObjects {
         }
         if (Keeper.isShared(marked)) {
             if (table.isKnown(marked)) {
-                state.shared().add(marked); // It has come back, or the call has changed it in its new owner.
+                // The part has come back, or the call has changed it in its new owner.
+                pending.outsideWrites().addShared(marked);
                 any = true;
             }
             return false;
         }
-        boolean isWatched = marked.reknit$mark() < 0;
-        if (isWatched) {
+        boolean isTracked = marked.reknit$mark() < 0;
+        if (isTracked) {
             Keeper.written(marked);
         }
-        return !isWatched || table.isKnown(marked);
+        return !isTracked || table.isKnown(marked);
     }
 }

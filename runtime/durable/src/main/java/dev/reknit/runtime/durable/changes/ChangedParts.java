@@ -14,20 +14,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which objects were changed since a checkpoint, and of maps and sets for which keys, as far as that is known. For whoever has the
- * object's lock.
+ * A set of changed parts, with the changed keys of maps and sets and the changed indexes of arrays. It can also stand
+ * for all parts. Guarded by the object's lock.
  */
 public final class ChangedParts implements ChangedObjects {
-    /** With more than so many, what is gathered takes more memory than it is worth. */
-    private static final int MOST = 1 << 18;
+    /** Beyond this size, the set takes more memory than it is worth, and stands for all parts. */
+    private static final int MAX_SIZE = 1 << 18;
 
     private static final Set<@Nullable Object> ALL_KEYS = Set.of();
     private static final Map<Object, Set<@Nullable Object>> NONE = Map.of();
 
-    /** A list of up to so many objects is not kept, so its owner can use it again. */
+    /** A list of up to this size is copied, so that its owner can reuse it. */
     private static final int SHORT = GraphEncoding.REUSABLE_OBJECTS;
 
-    /** With the keys; null if anything may have changed. */
+    /** The parts and their keys; null if the set stands for all parts. */
     private @Nullable Map<Object, Set<@Nullable Object>> objects;
 
     private int size;
@@ -35,19 +35,20 @@ public final class ChangedParts implements ChangedObjects {
     /** All changes, as long as they fit; {@link #objects} is {@link #NONE} until then. */
     private @Nullable FewChanges few;
 
-    /** More objects of which anything may have changed. Mostly nobody asks for those that a checkpoint has just written, and calls wait meanwhile. */
+    /**
+     * More parts, which move to {@link #objects} only on demand. Those of a checkpoint are rarely looked up, and calls
+     * would wait for the hashing.
+     */
     private List<Object> unsorted = List.of();
 
     private ChangedParts(@Nullable Map<Object, Set<@Nullable Object>> objects) {
         this.objects = objects;
     }
 
-    /** Anything may have changed. */
     static ChangedParts everything() {
         return new ChangedParts(null);
     }
 
-    /** Nothing has. */
     public static ChangedParts nothing() {
         return new ChangedParts(NONE);
     }
@@ -56,12 +57,11 @@ public final class ChangedParts implements ChangedObjects {
         return objects != null;
     }
 
-    /** Whether nothing was changed. */
     public boolean isEmpty() {
         return objects != null && objects.isEmpty() && unsorted.isEmpty() && (few == null || few.isEmpty());
     }
 
-    /** Whether it is known that an object was changed, or that anything may have been. */
+    /** Returns true also if the set stands for all parts. */
     public boolean has(Object object) {
         if (objects == NONE) {
             return few != null && few.has(object);
@@ -70,7 +70,7 @@ public final class ChangedParts implements ChangedObjects {
         return objects == null || objects.containsKey(object);
     }
 
-    /** The same for a key of a map or an element of a set. */
+    /** As {@link #has(Object)}, for a key of a map or an element of a set. */
     boolean has(Object collection, @Nullable Object key) {
         if (objects == NONE) {
             return few != null && few.has(collection, Keys.token(key));
@@ -123,7 +123,6 @@ public final class ChangedParts implements ChangedObjects {
         }
     }
 
-    /** Forgets all changes. */
     void clear() {
         if (objects != NONE) {
             objects = NONE;
@@ -138,7 +137,7 @@ public final class ChangedParts implements ChangedObjects {
         if (objects == null) {
             return;
         }
-        if (object instanceof Undo || size >= MOST) {
+        if (object instanceof Undo || size >= MAX_SIZE) {
             objects = null;
         } else if (objects.put(object, ALL_KEYS) == null) {
             size++;
@@ -153,7 +152,7 @@ public final class ChangedParts implements ChangedObjects {
         if (keys == ALL_KEYS) {
             return;
         }
-        if (size >= MOST || isCheaperToCompare(collection, keys)) {
+        if (size >= MAX_SIZE || isCheaperToCompare(collection, keys)) {
             changed(collection);
             return;
         }
@@ -174,10 +173,10 @@ public final class ChangedParts implements ChangedObjects {
     private static boolean isCheaperToCompare(Object collection, @Nullable Set<?> indexes) {
         return indexes != null
                 && collection.getClass().isArray()
-                && indexes.size() > Math.min(MOST / 16, Array.getLength(collection) / 32);
+                && indexes.size() > Math.min(MAX_SIZE / 16, Array.getLength(collection) / 32);
     }
 
-    /** What this and another one have. One of the two becomes that, and is returned. */
+    /** Returns the union, which is one of the two sets. */
     ChangedParts merge(ChangedParts others) {
         if (isEmpty()) {
             return others;
@@ -186,7 +185,6 @@ public final class ChangedParts implements ChangedObjects {
         return this;
     }
 
-    /** Adds what was gathered before. */
     public void add(ChangedParts others) {
         if (others.objects == NONE) {
             if (others.few != null) {
@@ -209,7 +207,7 @@ public final class ChangedParts implements ChangedObjects {
         });
     }
 
-    /** Adds objects of which anything may have changed; a long list has to stay as it is. */
+    /** Adds whole parts. A long list is kept, and must not change afterwards. */
     public void add(List<Object> others) {
         if (others.size() <= SHORT) {
             for (int i = 0; i < others.size(); i++) {
@@ -219,7 +217,7 @@ public final class ChangedParts implements ChangedObjects {
         }
         spill();
         sort();
-        if (size + others.size() > MOST) {
+        if (size + others.size() > MAX_SIZE) {
             objects = null;
         } else if (objects != null) {
             size += others.size();

@@ -1,7 +1,8 @@
 package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.durable.context.ObjectState;
-import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.context.StoreContext;
+import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.state.Marked;
@@ -10,28 +11,31 @@ import dev.reknit.runtime.state.collections.Shown;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of a durable object, as its checkpoints know them. */
-public final class DurableParts extends StateParts {
-    private final UnsavedState state;
+/** Tells the undo log which objects are parts of a state, so that it copies those before unwoven code gets them. */
+final class DurableParts extends StateParts {
+    private final ObjectTable table;
+    private final PendingChanges pending;
+    private final StateBinding binding;
 
-    DurableParts(UnsavedState state) {
-        this.state = state;
+    DurableParts(ObjectTable table, PendingChanges pending, StateBinding binding) {
+        this.table = table;
+        this.pending = pending;
+        this.binding = binding;
     }
 
     @Override
     protected @Nullable Object root() {
-        return state.durable().object();
+        return binding.object().object();
     }
 
     @Override
     protected boolean isKnown(Object object) {
-        return (object instanceof Marked marked && state.table().keeper().keeps(marked))
-                || state.table().isKnown(object);
+        return (object instanceof Marked marked && table.keeper().keeps(marked)) || table.isKnown(object);
     }
 
     @Override
     protected boolean mayHaveUnknown() {
-        return state.mayHaveNew();
+        return pending.mayHaveNewParts();
     }
 
     @Override
@@ -41,7 +45,7 @@ public final class DurableParts extends StateParts {
 
     @Override
     protected boolean replaysCalls() {
-        return state.durable().effects() == null || state.durable().state() == ObjectState.WAITING;
+        return binding.mode().replaysCalls() || binding.object().state() == ObjectState.WAITING;
     }
 
     @Override
@@ -51,12 +55,12 @@ public final class DurableParts extends StateParts {
 
     @Override
     protected long size() {
-        return state.table().last();
+        return table.last();
     }
 
     @Override
     protected void reportExpensive(String place, long size) {
-        DurableStore store = state.durable().store();
+        StoreContext store = binding.object().store();
         if (store.isFirst(List.of(DurableParts.class, place))) {
             store.report(StoreCode.LARGE_PART_COPIED, place, size);
         }

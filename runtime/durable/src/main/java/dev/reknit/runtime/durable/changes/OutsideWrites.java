@@ -1,32 +1,58 @@
 package dev.reknit.runtime.durable.changes;
 
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What threads have written to a state outside of calls, until somebody who has its lock takes note. Safe for use by several threads. */
+/** Queues the writes that threads report without the object's lock, until a holder of the lock takes them. Thread-safe. */
 final class OutsideWrites {
-    /** With so many, a collection is told as a whole. */
-    private static final int MOST_KEYS = 1 << 16;
+    /** Beyond this number of keys, a collection is reported as a whole. */
+    private static final int MAX_KEYS = 1 << 16;
 
-    /** Objects, and entries of maps and sets. */
+    /** Objects, and {@link Entry entries} of maps and sets. */
     private final Queue<Object> written = new ConcurrentLinkedQueue<>();
 
-    /** How many of them are entries. */
+    /** The number of entries in the queue. */
     private final AtomicInteger keys = new AtomicInteger();
 
-    /** False only if there is none: each call asks, and the queue takes longer to tell. */
+    /** False only if the queue is empty. Every call reads this, which is cheaper than asking the queue. */
     private volatile boolean any;
+
+    /** Changed parts that the state may have given to another durable object. Guarded by this. */
+    private Set<Object> shared = Set.of();
+
+    private volatile boolean anyShared;
+
+    /** Whether there were writes that cannot be named, so that the whole state has to be saved. */
+    private volatile boolean incomplete;
 
     private record Entry(Object collection, @Nullable Object key) {}
 
-    /** Notes an object; false if there is no memory for that. */
-    boolean add(Object object) {
+    /** Adds an object. Without memory for that, the queue is incomplete. */
+    void add(Object object) {
+        if (!offer(object)) {
+            incomplete = true;
+        }
+    }
+
+    /** Adds a key of a collection; returns false if there are too many, or there is no memory. */
+    boolean add(Object collection, @Nullable Object key) {
+        boolean added = keys.get() < MAX_KEYS && offer(new Entry(collection, key));
+        if (added) {
+            keys.incrementAndGet();
+        }
+        return added;
+    }
+
+    private boolean offer(Object write) {
         try {
-            written.add(object);
+            written.add(write);
             any = true;
             return true;
         } catch (OutOfMemoryError exhausted) {
@@ -34,25 +60,53 @@ final class OutsideWrites {
         }
     }
 
-    /** Notes a key of a collection; false if there are too many, or there is no memory. */
-    boolean add(Object collection, @Nullable Object key) {
-        boolean added = keys.get() < MOST_KEYS && add(new Entry(collection, key));
-        if (added) {
-            int unused = keys.incrementAndGet();
+    synchronized void addShared(Object part) {
+        if (!anyShared) {
+            shared = Collections.newSetFromMap(new IdentityHashMap<>(4));
         }
-        return added;
+        shared.add(part);
+        anyShared = true;
     }
 
+    void addUnknown() {
+        incomplete = true;
+    }
+
+    /** Returns whether no named write is queued. */
     boolean isEmpty() {
-        return !any || written.isEmpty();
+        return (!any || written.isEmpty()) && !anyShared;
     }
 
-    /** Gives all that was noted, and forgets it. */
+    boolean hasShared() {
+        return anyShared;
+    }
+
+    boolean hasUnknown() {
+        return incomplete;
+    }
+
+    /** Returns and resets {@link #hasUnknown}. */
+    boolean takeUnknown() {
+        boolean had = incomplete;
+        if (had) {
+            incomplete = false;
+        }
+        return had;
+    }
+
+    synchronized Set<Object> takeShared() {
+        Set<Object> taken = shared;
+        shared = Set.of();
+        anyShared = false;
+        return taken;
+    }
+
+    /** Removes all objects and entries, and passes them on. */
     void drain(Consumer<Object> objects, BiConsumer<Object, @Nullable Object> entries) {
         any = false;
         for (Object each = written.poll(); each != null; each = written.poll()) {
             if (each instanceof Entry entry) {
-                int unused = keys.decrementAndGet();
+                keys.decrementAndGet();
                 entries.accept(entry.collection, entry.key);
             } else {
                 objects.accept(each);

@@ -1,14 +1,14 @@
 package dev.reknit.runtime.durable.changes;
 
-import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
-import dev.reknit.runtime.durable.context.ObjectState;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.encoding.Audit;
+import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.TrackedCollection;
+import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -17,76 +17,73 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says when one state has an {@link Audit} for what reflection has written. A checkpoint takes the place of the calls before it, so each ought to have
- * one; but that takes as long as the state is large. So it has one if that is cheap, if it is the last, or if the state is <i>suspect</i>: the weaver has
- * seen that its methods lead to reflection, or an audit of any object of its class has found something. Otherwise a thread of the store makes up for it later, piece by piece,
- * and the program is told that it is so.
+ * Decides when one state is {@linkplain Audit audited} for writes by reflection, which bypass all barriers.
  *
- * <p>For whoever has the object's lock, but for what says otherwise.
+ * <p>A checkpoint replaces the calls before it, so ideally each one would have an audit. But an audit takes time
+ * proportional to the state. So a checkpoint has one if that is cheap, if it is the final checkpoint, or if the state is
+ * <i>suspect</i>: the weaver has seen that its methods reach reflection, or an audit of any object of its class has found
+ * a write. Otherwise a thread of the store audits the state later, in steps, and an event reports that.
+ *
+ * <p>Guarded by the object's lock, unless stated otherwise.
  */
-public final class ReflectedWrites {
-    /** So much {@linkplain Audit#work work} is cheap beside a record of the log. */
+final class ReflectedWrites {
+    /** The {@linkplain Audit#work work} that is cheap beside a journal record. */
     private static final long TINY = 1 << 13;
 
-    /** And so much beside a file: some 10,000 objects. */
+    /** The work that is cheap beside a checkpoint file: some 10,000 objects. */
     private static final long SMALL = 1 << 21;
 
     private static final long ALL = Long.MAX_VALUE;
-    private static final long PIECE = 1 << 17;
+    private static final long STEP = 1 << 17;
     private static final long FIRST_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long LONGEST_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long MAX_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);
 
-    private final UnsavedState state;
+    private final ObjectTable table;
+    private final PendingChanges pending;
+    private final PendingVerifications verifications;
+    private final WatchList watchList;
+    private final StateBinding binding;
 
-    /** That of the last audit, or less if that was given up. */
+    /** The work of the last audit; a lower bound if that was abandoned. */
     private long work;
 
-    /** How many calls the journal had written at the last audit that was made in one piece. */
+    /** The number of journaled calls at the last audit that was made in one step. */
     private long calls = -1;
 
-    /** Is doubled by each audit in pieces: the largest collection is read in one, and calls wait for that. */
+    /** Doubles with each background audit, because calls wait while it reads the largest collection. */
     private long delayNanos = FIRST_DELAY_NANOS;
 
     private @Nullable Cancellable timer;
+    private boolean reportedUncompared;
 
-    private boolean toldUncompared;
-
-    ReflectedWrites(UnsavedState state) {
-        this.state = state;
+    ReflectedWrites(
+            ObjectTable table,
+            PendingChanges pending,
+            PendingVerifications verifications,
+            WatchList watchList,
+            StateBinding binding) {
+        this.table = table;
+        this.pending = pending;
+        this.verifications = verifications;
+        this.watchList = watchList;
+        this.binding = binding;
     }
 
-    /**
-     * A checkpoint in a file is about to be taken.
-     *
-     * @param last whether the object is given up then
-     */
+    /** Audits the state for a checkpoint file; {@code last} if the object is released afterwards. */
     void beforeFile(boolean last) {
-        if (isSuspect() || state.allowsFallbacks()) {
-            auditNowOrLater(last || isSuspect() ? ALL : SMALL, this::convict);
+        if (isSuspect() || allowsFallbacks()) {
+            auditNowOrLater(last || isSuspect() ? ALL : SMALL, this::foundReflected);
         }
     }
 
-    /** One in the log is. A scope may be open of whose writes nobody knows yet, so what is found proves nothing. */
-    void beforeLogged() {
-        boolean isOnlyCall = state.durable().effects() != null && !state.isOnlyHere() && HeldLocks.current() == null;
-        if (isSuspect() || (calls != state.durable().calls().count() && !isOnlyCall && state.allowsFallbacks())) {
-            auditNowOrLater(isSuspect() ? ALL : TINY, state::found);
+    /** Audits the state for a journal record. A difference proves no reflection here: an open scope may have written it. */
+    void beforeRecord() {
+        JournalMode mode = binding.mode();
+        // A record with just the effects of one call replaces no earlier call.
+        boolean isOneCall = !mode.replaysCalls() && !pending.hasUnlogged() && HeldLocks.current() == null;
+        if (isSuspect() || (calls != mode.count() && !isOneCall && allowsFallbacks())) {
+            auditNowOrLater(isSuspect() ? ALL : TINY, pending.found);
         }
-    }
-
-    /**
-     * As {@link #beforeFile} for any thread, where nothing is known to have changed. Does not wait for a long call.
-     *
-     * @return whether there is something to save after all
-     */
-    public boolean findsAny(boolean last) {
-        DurableObject durable = state.durable();
-        return durable.state() == ObjectState.READY
-                && !durable.lock().isHeldByCurrentThread()
-                && durable.betweenCalls(() -> {
-                    beforeFile(last);
-                    return state.mayHaveChanged();
-                });
     }
 
     /** Audits the whole state, at any cost. */
@@ -94,46 +91,52 @@ public final class ReflectedWrites {
         auditNowOrLater(ALL, found);
     }
 
-    /** Whether each checkpoint has an audit. */
-    public boolean isSuspect() {
-        return state.durable().type().reflects() || foundIn() != null;
+    /** Returns whether every record and file gets an audit. */
+    boolean isSuspect() {
+        return binding.object().type().reflects() || writtenClass() != null;
     }
 
-    private @Nullable String foundIn() {
-        return state.durable().store().reflected().get(state.durable().type().type());
+    private boolean allowsFallbacks() {
+        return Verification.allowsFallbacks(binding.object().store().environment());
     }
 
-    private void auditNowOrLater(long most, Consumer<Object> found) {
-        Object self = state.durable().object();
-        if (self == null || state.isAllChanged()) {
+    /** Returns the class of the first reflective write that was found in any object of this durable class. */
+    private @Nullable String writtenClass() {
+        ObjectContext object = binding.object();
+        return object.store().reflected().get(object.type().type());
+    }
+
+    private void auditNowOrLater(long maxWork, Consumer<Object> found) {
+        Object self = binding.object().object();
+        if (self == null || pending.isAllChanged()) {
             return;
         }
-        if (work > most || !audit(self, most, found)) {
-            if (state.hasCheckpoint()) {
-                tellUncompared();
-                later();
+        if (work > maxWork || !audit(self, maxWork, found)) {
+            if (pending.baseline().isSaved()) {
+                reportUncompared();
+                schedule();
             }
-        } else if (work > (foundIn() == null ? SMALL : TINY) && isSuspect()) {
-            tell();
+        } else if (work > (writtenClass() == null ? SMALL : TINY) && isSuspect()) {
+            reportCost();
         }
     }
 
-    private boolean audit(Object self, long most, Consumer<Object> found) {
-        Audit audit = new Audit(state.table(), self);
-        boolean done = goOn(audit, ALL, most, found);
-        work = done ? audit.work() : most + 1;
-        calls = done ? state.durable().calls().count() : calls;
+    private boolean audit(Object self, long maxWork, Consumer<Object> found) {
+        Audit audit = new Audit(table, self);
+        boolean done = advance(audit, ALL, maxWork, found);
+        work = done ? audit.work() : maxWork + 1;
+        calls = done ? binding.mode().count() : calls;
         return done;
     }
 
-    /** Whether it is done. Prints are of the checkpoints before until those have had their second looks, of which so many bytes are made. */
-    private boolean goOn(Audit audit, long bytes, long most, Consumer<Object> found) {
-        return state.unmarked().read(() -> {
-            if (!state.looks().goOn(bytes)) {
+    /** Returns whether the audit is done. It needs current fingerprints, so the pending verifications come first. */
+    private boolean advance(Audit audit, long verifiedBytes, long maxWork, Consumer<Object> found) {
+        return watchList.suspend(() -> {
+            if (!verifications.advance(verifiedBytes)) {
                 return false;
             }
-            audit.goOn(most, each -> {
-                if (!state.isKnownToBeChanged(each)) {
+            audit.goOn(maxWork, each -> {
+                if (!pending.isKnownToBeChanged(each)) {
                     found.accept(each);
                 }
             });
@@ -141,48 +144,48 @@ public final class ReflectedWrites {
         });
     }
 
-    private void convict(Object object) {
-        DurableObject durable = state.durable();
-        if (state.table().isSaved(object) && !(object instanceof TrackedCollection)) {
-            durable.store()
+    private void foundReflected(Object part) {
+        ObjectContext object = binding.object();
+        if (table.isSaved(part) && !(part instanceof TrackedCollection)) {
+            object.store()
                     .reflected()
-                    .putIfAbsent(durable.type().type(), object.getClass().getSimpleName());
+                    .putIfAbsent(object.type().type(), part.getClass().getSimpleName());
         }
-        state.found(object);
+        pending.found(part);
     }
 
-    private void tell() {
-        DurableObject durable = state.durable();
-        if (durable.store().isFirst(List.of(durable.type().type(), ReflectedWrites.class))) {
-            String type = durable.type().type().getName();
-            if (durable.type().reflects()) {
-                durable.store().report(StoreCode.REFLECTIVE_WRITE_POSSIBLE, type);
+    private void reportCost() {
+        ObjectContext object = binding.object();
+        if (object.store().isFirst(List.of(object.type().type(), ReflectedWrites.class))) {
+            String type = object.type().type().getName();
+            if (object.type().reflects()) {
+                object.store().report(StoreCode.REFLECTIVE_WRITE_POSSIBLE, type);
             } else {
-                durable.store().report(StoreCode.REFLECTIVE_WRITE_DETECTED, type, foundIn());
+                object.store().report(StoreCode.REFLECTIVE_WRITE_DETECTED, type, writtenClass());
             }
         }
     }
 
-    private void tellUncompared() {
-        DurableObject durable = state.durable();
-        DurableStore store = durable.store();
-        if (!toldUncompared && store.isFirst(List.of(durable.type().type(), CheckpointEvent.Uncompared.class))) {
-            store.environment().publish(new CheckpointEvent.Uncompared(durable.toString(), store.toString()));
+    private void reportUncompared() {
+        ObjectContext object = binding.object();
+        StoreContext store = object.store();
+        if (!reportedUncompared && store.isFirst(List.of(object.type().type(), CheckpointEvent.Uncompared.class))) {
+            store.environment().publish(new CheckpointEvent.Uncompared(object.toString(), store.toString()));
         }
-        toldUncompared = true;
+        reportedUncompared = true;
     }
 
-    // ---- in pieces
+    // ---- in the background
 
-    /** The timer does not keep the object: one that nobody refers to is let go within seconds. */
-    private synchronized void later() {
-        if (timer == null && state.durable().state() == ObjectState.READY) {
+    /** The timer holds the state weakly, so that an abandoned object can be collected within seconds. */
+    private synchronized void schedule() {
+        ObjectContext object = binding.object();
+        if (timer == null && object.isReady()) {
             WeakReference<ReflectedWrites> weak = new WeakReference<>(this);
-            DurableStore store = state.durable().store();
             try {
-                timer = store.environment().scheduler().schedule(delayNanos, () -> begin(weak.get()));
+                timer = object.store().environment().scheduler().schedule(delayNanos, () -> begin(weak.get()));
             } catch (Throwable noTimer) {
-                store.failed(state.durable(), noTimer);
+                object.store().failed(object, noTimer);
             }
         }
     }
@@ -194,31 +197,30 @@ public final class ReflectedWrites {
         }
     }
 
-    /** A checkpoint from now on may come behind what is looked at first. */
+    /** A later checkpoint schedules another audit, since this one may already have passed its changes. */
     private synchronized void elapsed() {
         timer = null;
-        delayNanos = Math.min(LONGEST_DELAY_NANOS, 2 * delayNanos);
+        delayNanos = Math.min(MAX_DELAY_NANOS, 2 * delayNanos);
     }
 
-    /** Each piece is a task of its own, so that checkpoints come in between. Called by any thread. */
+    /** Each step is a task of its own, so that checkpoints can run in between. Called by any thread. */
     private void submit(@Nullable Audit begun) {
-        var unused = state.durable().store().submit(() -> {
-            if (!state.durable().betweenCalls(() -> piece(begun))) {
-                later();
+        var unused = binding.object().store().writer().submit(() -> {
+            if (!BetweenCalls.run(binding.object().lock(), () -> watchList.suspend(() -> step(begun)))) {
+                schedule();
             }
         });
     }
 
-    private boolean piece(@Nullable Audit begun) {
-        DurableObject durable = state.durable();
-        Object self = durable.object();
-        if (self == null || !durable.saves() || durable.unsaved() != state || state.isAllChanged()) {
+    private boolean step(@Nullable Audit begun) {
+        Object self = binding.object().object();
+        if (self == null || !binding.object().saves() || binding.isRetired() || pending.isAllChanged()) {
             return true;
         }
-        Audit audit = begun == null ? new Audit(state.table(), self) : begun;
-        boolean done = goOn(audit, PIECE, PIECE, this::convict);
-        if (isSuspect()) { // That has an audit of its own.
-            var unused = durable.request(CheckpointReason.LEFT_ALONE, false);
+        Audit audit = begun == null ? new Audit(table, self) : begun;
+        boolean done = advance(audit, STEP, STEP, this::foundReflected);
+        if (isSuspect()) { // The checkpoint has an audit of its own.
+            binding.listener().checkpointNeeded();
         } else if (done) {
             work = audit.work();
         } else {
@@ -227,8 +229,8 @@ public final class ReflectedWrites {
         return true;
     }
 
-    /** Nothing of the object is saved from now on. Called by any thread. */
-    public synchronized void end() {
+    /** Cancels the background audit. Called by any thread. */
+    synchronized void close() {
         if (timer != null) {
             timer.cancel();
         }

@@ -1,149 +1,98 @@
 package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.StateCaptureException;
-import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
-import dev.reknit.runtime.durable.checkpoint.LogCheckpoint;
-import dev.reknit.runtime.durable.checkpoint.LogVolume;
-import dev.reknit.runtime.durable.commit.RedoJournal;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.EncodedRecords;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.replica.ReplicaDrift;
 import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.ObjectTable;
-import dev.reknit.runtime.encoding.SecondLook;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Verification;
-import dev.reknit.runtime.state.collections.SpliceRecorder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one durable object that its store does not have yet. They come from the
- * {@linkplain CallChanges undo logs of calls}, from the {@linkplain ObjectTable#keeper keeper}, which sees writes outside
- * of calls, and from comparisons of {@linkplain UnmarkedParts untracked parts}.
- *
- * <p>A changed part moves through these states:
- *
- * <pre>
- *             keep               take
- *  changed ---------&gt; logged ----------&gt; in a file
- *     |   take                 settle        ^
- *     +-------------&gt; underWay --------------+
- * </pre>
- *
- * <p>Invariants:
+ * The changes of one durable object that its store does not have yet. This class runs the detection mechanisms of the
+ * package in the right order, and encodes the {@link PendingChanges} that they find:
  *
  * <ul>
- *   <li>{@code changed} and {@code underWay} have all known changes since the {@link Baseline}. A log record has both.
- *   <li>{@code changed} and {@code logged} have all known changes since the last file was encoded. The next file has
- *       both, since files build on files alone.
- *   <li>{@code underWay} is empty unless a file has changes that the log lacks, and is not known to be durable.
- *   <li>A part that the table does not count as saved is reachable only through a changed part.
- *   <li>After a failed write, all parts that it had are {@code changed} or unsaved again.
- *   <li>If changes are not known, a set stands for all parts, and the whole state is written.
+ *   <li>For a journal record: {@link #encodeRecord}, then {@link #recordAppended} or {@link #recordFailed}, all under
+ *       one hold of the lock.
+ *   <li>For a checkpoint file: {@link #findChanges}, {@link #takeForFile} and {@link #encodeFile}. Calls continue while
+ *       the file is written; {@link #fileWritten} or {@link #fileFailed} follows.
  * </ul>
  *
  * <p>Guarded by the object's lock, unless stated otherwise.
  */
 public final class UnsavedState implements ObjectTable.Listener {
-    /** While calls wait, so many bytes are compared at a time. */
-    private static final int PIECE = 1 << 16;
+    /** The number of bytes of a file that are verified in one step, while calls wait. */
+    private static final int VERIFIED_BYTES = 1 << 16;
 
-    private static final int MOST_BEFORE_CALL = 1 << 16;
+    /** The number of strong references that the table drops in one step. */
+    private static final int RELEASED_REFERENCES = 1 << 12;
 
-    private static final int MOST_LET = 1 << 12;
-
-    private volatile DurableObject durable;
+    private final StateBinding binding;
     private final ObjectTable table = new ObjectTable(this);
-
-    private final OutsideWrites told = new OutsideWrites();
-    private final SharedParts shared = new SharedParts(this);
-    private final UnmarkedParts unmarked = new UnmarkedParts(this, table);
-    private final CallChanges calls = new CallChanges(this, table, unmarked);
-    private final ReflectedWrites reflected = new ReflectedWrites(this);
-    private final SecondLooks looks = new SecondLooks(this);
+    private final PendingChanges pending;
+    private final WatchList watchList;
+    private final CallChanges calls;
+    private final DurableParts parts;
+    private final PendingVerifications verifications;
+    private final ReflectedWrites reflected;
     private final LogVolume volume = new LogVolume();
-    private final Consumer<Object> found = this::found;
-    private final BiConsumer<Object, @Nullable Object> foundKey = this::changedOutside;
 
-    /** Whether there was no memory to note what was written, or something that a checkpoint has was taken back. Set by any thread. */
-    private volatile boolean unknown;
-
-    /** Until something is saved, anything: what is gathered would hold an object that nobody else refers to. */
-    private ChangedParts changed = ChangedParts.everything();
-
-    /** Whether the newest checkpoint has what a call on another object may still take back. */
-    private volatile boolean unsettled;
-
-    private ChangedParts logged = ChangedParts.nothing();
-    private ChangedParts underWay = ChangedParts.nothing();
-
-    private final Baseline baseline = new Baseline();
-
-    /** Whether something was changed since the last entry of the log, and not by a journaled call. May be set by any thread. */
-    private volatile boolean outside;
-
-    /** Whether something of that kind is only in the file that is being written. */
-    private volatile boolean outsideUnderWay;
-
-    /** Whether a rollback has left a hash table in an order that the log does not lead to. */
-    private boolean reordered;
-
-    /** The buffers of the last commit, unless they are large. Its second look precedes the next encoding. */
+    /** The buffers of the last record, unless they are large. It is verified before they are overwritten. */
     private @Nullable EncodedCheckpoint reusable;
 
-    /** Whether anything was changed since the last checkpoint in a file was taken. Read by any thread. */
-    private volatile boolean dirty;
-
-    /** The last number that was given before a checkpoint was taken of which it is not known yet whether it is kept. */
+    /** The last part number before the record whose outcome is still open. */
     private long numberedBefore = Long.MAX_VALUE;
 
-    private final ReplicaDrift drift = new ReplicaDrift();
+    /** Whether the last search for shared parts has found some unreachable. */
+    private boolean droppedShared;
 
-    public UnsavedState(DurableObject durable) {
-        this.durable = durable;
-        table.allow(durable.types());
+    public UnsavedState(ObjectContext object, JournalMode mode, ChangeListener listener) {
+        binding = new StateBinding(object, mode, listener);
+        pending = new PendingChanges(table.keeper(), binding);
+        watchList = new WatchList(table, binding);
+        calls = new CallChanges(table, pending, watchList);
+        parts = new DurableParts(table, pending, binding);
+        verifications = new PendingVerifications(pending, binding);
+        reflected = new ReflectedWrites(table, pending, verifications, watchList, binding);
+        table.allow(object.types());
     }
 
-    public ObjectTable table() {
-        return table;
+    /** Returns the state whose parts a keeper tracks; null if they belong to no durable object. */
+    public static @Nullable UnsavedState of(Keeper keeper) {
+        return ObjectTable.listener(keeper) instanceof UnsavedState state ? state : null;
     }
 
     /**
-     * The state is that of a checkpoint, whose objects the table knows.
+     * Builds on a recovered state, whose parts the table knows.
      *
-     * @param position of it
-     * @param inLog whether it is in the log, so that the newest file has less
+     * @param inJournal whether the newest file has an older state
      */
-    public void begin(long position, boolean inLog) {
-        baseline.moveTo(position);
-        changed = ChangedParts.nothing();
-        logged = inLog ? ChangedParts.everything() : logged;
-        dirty |= inLog && durable.effects() != null;
+    public void resumeAt(long position, boolean inJournal) {
+        pending.recoveredAt(position, inJournal);
     }
 
-    public Baseline baseline() {
-        return baseline;
-    }
-
-    /** The object has its state. What calls have made of it that were run again, or its constructor, is watched from now on. */
-    public void recovered(Object self) {
-        outside = false; // The calls that were run again are in the log.
+    /** Starts tracking the objects that the constructor or replayed calls created. */
+    public void startTracking(Object self) {
+        pending.forgetUnlogged(); // The replayed calls are in the journal.
         long last = table.last();
         GraphEncoding encoding = new GraphEncoding(table, (type, bytes, length) -> {}, !hasCheckpoint());
         try {
-            long unused = encoding.root(self);
-            changed.writeTo(encoding, true);
-        } catch (StateCaptureException refused) {
-            // The first checkpoint says so. What was not reached is not watched.
+            encoding.root(self);
+            pending.changed().writeTo(encoding, true);
+        } catch (StateCaptureException unsaveable) {
+            // The first checkpoint reports it. The parts that were not reached stay untracked.
         }
         if (!hasCheckpoint()) {
             table.beginAnew();
@@ -155,47 +104,54 @@ public final class UnsavedState implements ObjectTable.Listener {
         table.lookAtNew();
     }
 
-    /** What the object holds was made anew. */
-    public void renewed() {
-        drift.strayed();
-        changed = ChangedParts.everything();
-        outside = true;
-        dirty = true;
+    /** Stops the background work. Called by any thread. */
+    public void close() {
+        reflected.close();
     }
 
-    // ---- what was changed
+    // ---- reports of write barriers, on any thread
 
     @Override
     public void written(Object object) {
-        if (!told.add(object)) {
-            unknown = true;
-        }
-        tell();
+        pending.outsideWrites().add(object);
+        changedOutside();
     }
 
     @Override
     public boolean written(Object collection, @Nullable Object key) {
-        boolean noted = told.add(collection, key);
-        if (noted) {
-            tell();
+        boolean added = pending.outsideWrites().add(collection, key);
+        if (added) {
+            changedOutside();
         }
-        return noted;
-    }
-
-    @Override
-    public void reordered(Object hashTable) {
-        if (durable.effects() == null) {
-            changed.changed(hashTable);
-            reordered = true;
-        }
+        return added;
     }
 
     @Override
     public void sharedWritten(Object part) {
         if (!isClosed()) {
-            shared.add(part);
-            tell();
+            pending.outsideWrites().addShared(part);
+            changedOutside();
         }
+    }
+
+    private void changedOutside() {
+        pending.drift().strayed();
+        binding.listener().changedOutside();
+    }
+
+    @Override
+    public void handedOut(Object part) {
+        watchList.addRead(part);
+    }
+
+    @Override
+    public void reordered(Object hashTable) {
+        binding.mode().reordered(hashTable);
+    }
+
+    @Override
+    public void takenBackByAnother() {
+        binding.listener().rolledBackByAnother();
     }
 
     @Override
@@ -205,584 +161,494 @@ public final class UnsavedState implements ObjectTable.Listener {
 
     @Override
     public boolean isClosed() {
-        return durable.state() == ObjectState.CLOSED;
-    }
-
-    public SharedParts shared() {
-        return shared;
+        return object().state() == ObjectState.CLOSED;
     }
 
     @Override
     public boolean allowsFallbacks() {
-        return Verification.allowsFallbacks(durable.store().environment());
+        return Verification.allowsFallbacks(object().store().environment());
     }
 
-    @Override
-    public void handedOut(Object part) {
-        unmarked.handedOut(part);
+    // ---- comparisons
+
+    /** Runs an action with the object's lock and returns its result; false if calls keep the lock busy. For any thread. */
+    public boolean betweenCalls(BooleanSupplier action) {
+        return BetweenCalls.run(object().lock(), () -> watchList.suspend(action));
     }
 
-    public UnmarkedParts unmarked() {
-        return unmarked;
-    }
-
-    public CallChanges calls() {
-        return calls;
-    }
-
-    public ReflectedWrites reflected() {
-        return reflected;
-    }
-
-    SecondLooks looks() {
-        return looks;
-    }
-
-    public LogVolume volume() {
-        return volume;
-    }
-
-    /** What is in no checkpoint. */
-    public ChangedParts changed() {
-        return changed;
-    }
-
-    /** What is in the log only. */
-    ChangedParts logged() {
-        return logged;
-    }
-
-    /** Returns the changes that only the file has which is being written. */
-    public ChangedParts underWay() {
-        return underWay;
-    }
-
-    private void tell() {
-        drift.strayed();
-        durable.changedOutside();
-    }
-
-    /** Something was taken back that a call had changed within calls on other objects. Called by any thread. */
-    public void takenBack() {
-        unknown |= unsettled;
-    }
-
-    @Override
-    public void takenBackByAnother() {
-        durable.takenBackParts().save();
+    /** Collects the changes of a journaled call that is about to commit, whose entries begin at {@code from}. */
+    public void collect(UndoLog log, int from) {
+        calls.read(CallChanges.Source.ORDINARY, log, from);
+        verifications.verifyRecord(pending.found); // First, since it takes the fingerprints that are compared next.
+        compareAfterCall(pending.found);
     }
 
     /**
-     * Notes that a logged checkpoint is void. While nothing builds on it, the next one can take its place.
+     * Compares the untracked parts that a call or an atomic unit may have changed through a reference from before.
      *
-     * @param base the position that it builds on
-     * @param parts its contents
+     * @return whether a caller holds an object that may be a new part, which cannot be compared
      */
-    public void voided(long position, long base, ChangedParts parts) {
-        outside = true;
-        if (durable.lock().isHeldByCurrentThread() && durable.replicas() == null && baseline.position() == position) {
-            baseline.moveTo(base);
-            table.forgetEdits();
-            changed.add(parts);
-            dirty = true;
+    public boolean compareAfterCall(Consumer<Object> changed) {
+        if (parts.takeJoined()) {
+            table.compare(pending::isKnownToBeChanged, changed);
+            reflected.auditNow(changed);
         } else {
-            unknown = true;
+            compareIfSmall(changed);
+        }
+        watchList.compareArguments(true, changed);
+        return watchList.hasHandedOut() && compareHandedOut(true, changed) && pending.mayHaveNewParts();
+    }
+
+    /** Compares all untracked parts if they are few and small, and notifies the listener of changes. */
+    public void compareIfSmall() {
+        compareIfSmall(pending.foundOutside);
+    }
+
+    private void compareIfSmall(Consumer<Object> changed) {
+        if (table.compares() && table.comparesLittle()) {
+            table.compareBeforeCall(changed);
         }
     }
 
-    /** Collects the changes for the commit of a journaled call, whose entries begin at {@code from}. */
-    public void collect(UndoLog log, int from) {
-        calls.readForCommit(log, from);
-        looks.lookAtLog(found); // First, since it records the contents that comparisons start from.
-        boolean unused = unmarked.compareBehindUnit(found);
+    /**
+     * Finds the changes that were made since the last call, as far as a call can afford, and notifies the listener.
+     *
+     * @return whether a caller holds an object that may be a new part
+     */
+    public boolean compareBeforeCall() {
+        verifications.advance(VERIFIED_BYTES);
+        watchList.compareArguments(true, pending.foundOutside);
+        return compareHandedOutBeforeCall();
     }
 
-    /** Notes parts that a rollback has restored after they were committed. */
-    public void restored(ChangedParts parts) {
-        changed.add(parts);
-        changedByCall(true);
-    }
-
-    /** Writes only what is new: others read these, and a volatile write costs as much as a lock. */
-    public void changedByCall(boolean notByJournaled) {
-        if (!dirty) {
-            dirty = true;
-        }
-        if (notByJournaled && !outside) {
-            outside = true;
-        }
-    }
-
-    /** It is not known what a call has changed. */
-    public void changedAnything() {
-        changed = ChangedParts.everything();
-    }
-
-    /** What a comparison has found, or somebody has told: it was changed outside of calls. */
-    public void found(Object object) {
-        if (!(object instanceof Marked) && !changed.has(object)) {
-            table.keeper().notifyOthers(object);
-        }
-        foundShared(object);
-    }
-
-    /** The same for a change that all others know of. */
-    void foundShared(Object object) {
-        SpliceRecorder.distrust(object);
-        drift.found();
-        changed.changed(object);
-        dirty = true;
-        outside = true;
-    }
-
-    /** The same, where a call may come that has to meet it. */
-    public void foundOutside(Object object) {
-        found(object);
-        durable.changedOutside();
-    }
-
-    /** The same for what a map has for a key, or for an element of a set. */
-    void found(Object collection, @Nullable Object key) {
-        if (!changed.has(collection, key)) {
-            drift.found();
-            changedOutside(collection, key);
-        }
-    }
-
-    /** Whether there is one that the next can build on. */
-    public boolean hasCheckpoint() {
-        return baseline.isSaved();
-    }
-
-    /** Whether the next checkpoint has everything, and is known to be needed. */
-    boolean isAllChanged() {
-        return unknown || (dirty && !changed.isKnown());
-    }
-
-    /** Whether it has an object, and is known to be needed. */
-    boolean isKnownToBeChanged(Object object) {
-        return (dirty || hasCheckpoint()) && changed.has(object);
-    }
-
-    /** Whether it is known that an object was changed since the last checkpoint in a file was taken. */
-    boolean isKnown(Object object) {
-        return changed.has(object) || logged.has(object);
-    }
-
-    private void changedOutside(Object collection, @Nullable Object key) {
-        changed.changed(collection, key);
-        dirty = true;
-        outside = true;
-    }
-
-    /** Takes what others have told, and looks again at what was written to the log. */
-    private void gather() {
-        if (unknown) {
-            unknown = false;
-            changed = ChangedParts.everything();
-            dirty = true;
-        }
-        told.drain(found, foundKey);
-        shared.resolve();
-        looks.lookAtLog(found);
-    }
-
-    /** Takes note of a file that was written. */
-    public void settle() {
-        if (baseline.hasWrittenFile()) {
-            underWay = ChangedParts.nothing();
-            outsideUnderWay = false;
-            table.fileWritten(baseline.adoptFile());
-        }
-    }
-
-    // ---- checkpoints in the log
-
-    /** Saves the state that the constructor has made by the given action. If it cannot be saved, that is reported. */
-    public void logConstructed(Runnable flush) {
-        settle();
-        if (!hasCheckpoint()) {
-            try {
-                flush.run();
-            } catch (StateCaptureException refused) {
-                table.beginAnew();
-                baseline.moveTo(Baseline.NONE);
-                durable.store().failed(durable, refused);
-            }
-        }
-    }
-
-    /** Returns whether a replayed command would meet another state than the one in memory. */
-    public boolean differsFromLog() {
-        return reordered || isOnlyHere();
-    }
-
-    /** As a call looks at what was handed out; whether there is something among it that no checkpoint knows. */
-    public boolean lookAtHandedOut() {
-        boolean anyNew = unmarked.isAnyHandedOut() && compareHandedOut(true, this::foundOutside);
+    private boolean compareHandedOutBeforeCall() {
+        boolean anyNew = watchList.hasHandedOut() && compareHandedOut(true, pending.foundOutside);
         if (anyNew) {
-            outside = true;
+            pending.markPossiblyUnlogged();
         }
         return anyNew;
     }
 
-    /** The same where no call has come. What is new may be a part of the state only if calls have changed that. */
-    public void lookAtHandedOutLater() {
+    /** Compares the watched parts while no call comes, and notifies the listener of changes. */
+    public void compareWhileIdle() {
         List<Object> differing = new ArrayList<>();
-        if (durable.effects() != null) {
-            looks.lookAtLog(differing::add);
+        if (!binding.mode().replaysCalls()) {
+            verifications.verifyRecord(differing::add);
         }
-        unmarked.compareGiven(false, differing::add);
+        watchList.compareArguments(false, differing::add);
         boolean anyNew = compareHandedOut(false, differing::add);
-        differing.forEach(found);
-        if (!differing.isEmpty() || (anyNew && mayHaveNew())) {
-            dirty = true;
-            outside = true;
-            durable.changedOutside();
+        differing.forEach(pending.found);
+        // An unknown object can be a part only if the state has changed since it was saved.
+        if (!differing.isEmpty() || (anyNew && pending.mayHaveNewParts())) {
+            pending.markUnlogged();
+            binding.listener().changedOutside();
         }
     }
 
-    /** As {@link UnmarkedParts#compareHandedOut}. */
-    boolean compareHandedOut(boolean byCall, Consumer<Object> differs) {
-        settle();
-        return unmarked.compareHandedOut(byCall, differs, same -> {
-            if (underWay.has(same)) {
-                outsideUnderWay = true; // It is as the file has it, which may be with a change that nobody has noticed.
-            }
-        });
+    private boolean compareHandedOut(boolean byCall, Consumer<Object> changed) {
+        adoptWrittenFile();
+        return watchList.compareHandedOut(byCall, changed, pending::foundUnchanged);
     }
 
-    /** What was written while a checkpoint was taken has to be in the log before the next call. Of a large checkpoint, each call looks at a part. */
-    public void lookBeforeCall() {
-        if (looks.isAny()) {
-            boolean unused = looks.goOn(MOST_BEFORE_CALL);
+    /** Takes the writes that other threads have reported, and verifies the last record. */
+    private void gather() {
+        pending.drainOutsideWrites();
+        droppedShared = false;
+        Object self = pending.outsideWrites().hasShared() ? object().object() : null;
+        if (self != null) {
+            droppedShared = SharedParts.resolve(self, table, pending);
         }
+        verifications.verifyRecord(pending.found);
     }
+
+    // ---- journal records
 
     /**
-     * Takes what no checkpoint has. What becomes of that has to be told by {@link #keep} or {@link #putBack(EncodedCheckpoint)}, before the lock is given up.
+     * Encodes the changes since the {@link Baseline}.
      *
-     * @throws StateCaptureException if something cannot be saved; nothing was taken then
+     * @throws StateCaptureException if a part cannot be saved; the changes stay pending
      */
-    public EncodedCheckpoint takeForLog() {
-        RedoJournal effects = durable.effects();
-        if (effects != null && baseline.hasWrittenFile() && effects.backsFiles()) {
-            settle();
-        }
+    public EncodedCheckpoint encodeRecord() {
         gather();
         if (hasCheckpoint()) {
-            reflected.beforeLogged();
+            reflected.beforeRecord();
         }
-        durable.takenBackParts().checkpointTaken();
         numberedBefore = table.last();
-        Object self = Objects.requireNonNull(durable.object());
-        if (volume.needsImage() && !changed.isEmpty() && LogCheckpoint.isPacked(durable)) {
-            changedAnything();
+        Object self = Objects.requireNonNull(object().object());
+        if (volume.needsImage()
+                && !pending.changed().isEmpty()
+                && binding.listener().isPacked()) {
+            pending.changedAnything();
         }
-        boolean whole = !hasCheckpoint() || !changed.isKnown() || !underWay.isKnown();
-        EncodedCheckpoint taken = beginEncoding(whole);
-        GraphEncoding encoding = taken.encoding();
+        boolean whole = !hasCheckpoint()
+                || !pending.changed().isKnown()
+                || !pending.underWay().isKnown();
+        EncodedCheckpoint record = beginRecord(whole);
+        GraphEncoding encoding = record.encoding();
         table.gatherReferred(true);
         UndoLog paused = UndoLog.pause();
         try {
             long root = encoding.root(self);
             if (!whole) {
-                underWay.writeTo(encoding, effects == null);
-                changed.writeTo(encoding, effects == null);
+                boolean keepsOrder = binding.mode().replaysCalls();
+                pending.underWay().writeTo(encoding, keepsOrder);
+                pending.changed().writeTo(encoding, keepsOrder);
             }
             encoding.finish();
-            return taken.finished(root, whole ? 0 : baseline.position());
+            return record.finished(root, whole ? 0 : baseline().position());
         } catch (Throwable failure) {
-            putBack(whole, encoding);
-            Object refused = encoding.refused();
-            if (whole || refused == null || has(refused)) {
+            recordFailed(whole, encoding);
+            Object unsaveable = encoding.refused();
+            if (whole || unsaveable == null || has(unsaveable)) {
                 throw failure;
             }
-            changedAnything(); // That part has left the state, so the whole state can be saved.
-            return takeForLog();
+            pending.changedAnything(); // That part has left the state, so the whole state can be saved.
+            return encodeRecord();
         } finally {
             UndoLog.resume(paused);
             table.gatherReferred(false);
         }
     }
 
-    private EncodedCheckpoint beginEncoding(boolean whole) {
+    private EncodedCheckpoint beginRecord(boolean whole) {
         if (!whole && reusable != null) {
             reusable.restart();
             return reusable;
         }
         EncodedRecords records = new EncodedRecords();
         EncodedCheckpoint fresh =
-                new EncodedCheckpoint(records, GraphEncoding.forLog(table, records, whole, durable.lock()));
+                new EncodedCheckpoint(records, GraphEncoding.forLog(table, records, whole, object().lock()));
         reusable = whole ? null : fresh;
         return fresh;
     }
 
-    /** A checkpoint that was taken is not in the log, or counts for nothing there. */
-    public void putBack(EncodedCheckpoint taken) {
-        putBack(taken.base() == 0, taken.encoding());
+    /** Notes that the journal has a record, which ends at a position. An empty record has that of the baseline. */
+    public void recordAppended(EncodedCheckpoint record, long position) {
+        numberedBefore = Long.MAX_VALUE;
+        if (position != baseline().position()) {
+            countAppended(record);
+            if (!baseline().isConstructed()) {
+                pending.markFileStale();
+            }
+            baseline().logged(position);
+        }
+        watchList.dropCandidates();
+        if (volume.exceedsState()) {
+            pending.forgetLoggedParts();
+        }
+        GraphEncoding encoding = record.encoding();
+        pending.committed(encoding.written());
+        encoding.logged();
+        if (!encoding.isReusable()) {
+            reusable = null;
+        }
+        verifications.setRecord(encoding.look(record.records().objects()));
     }
 
-    private void putBack(boolean whole, GraphEncoding encoding) {
+    private void countAppended(EncodedCheckpoint record) {
+        if (record.base() == 0) {
+            if (binding.listener().isPacked()) {
+                volume.reset();
+            }
+            volume.image(record.records().chunkBytes());
+        }
+        volume.add(1, record.records().chunkBytes());
+    }
+
+    /** Notes that an encoded record is not in the journal, or has no effect there. */
+    public void recordFailed(EncodedCheckpoint record) {
+        recordFailed(record.base() == 0, record.encoding());
+    }
+
+    private void recordFailed(boolean whole, GraphEncoding encoding) {
         numberedBefore = Long.MAX_VALUE;
         if (whole) {
-            baseline.detach();
+            baseline().detach();
         }
-        if (shared.hasForgotten()) {
-            changedAnything(); // The rollback may make forgotten parts reachable again.
+        if (droppedShared) {
+            pending.changedAnything(); // The rollback may make those parts reachable again.
         }
         reusable = null;
         encoding.discard();
     }
 
-    /** A checkpoint that was taken is in the log, and ends at a position. */
-    public void keep(EncodedCheckpoint taken, long position) {
-        numberedBefore = Long.MAX_VALUE;
-        if (position != baseline.position()) {
-            if (taken.base() == 0) {
-                if (LogCheckpoint.isPacked(durable)) {
-                    volume.reset();
-                }
-                volume.image(taken.records().chunkBytes());
-            }
-            volume.add(1, taken.records().chunkBytes());
-            if (!baseline.isConstructed()) {
-                changedByCall(false);
-            }
-            baseline.logged(position);
-        }
-        unmarked.forgetMet();
-        if (volume.exceedsState() && logged.isKnown()) {
-            logged = ChangedParts.everything();
-        }
-        logged.add(changed);
-        logged.add(taken.encoding().written());
-        if (durable.effects() != null) {
-            unmarked.committed(taken);
-        }
-        taken.encoding().logged();
-        if (!taken.encoding().isReusable()) {
-            reusable = null;
-        }
-        changed.clear();
-        if (!underWay.isEmpty()) {
-            underWay = ChangedParts.nothing(); // Not cleared: the task that writes the file may have the same set.
-        }
-        reordered = false;
-        // Volatile writes are expensive, and these flags are mostly unset.
-        if (outside || outsideUnderWay || unsettled || !durable.isSettled()) {
-            outside = false;
-            outsideUnderWay = false;
-            unsettled = durable.hasUncompensatedChanges();
-        }
-        looks.addOfLog(taken.encoding().look(taken.records().objects()));
+    /**
+     * Notes that the last record was voided, so that the next one takes its place.
+     *
+     * @param base the position that it built on
+     * @param contents the parts that it had
+     */
+    public void recordVoided(long base, ChangedParts contents) {
+        baseline().moveTo(base);
+        table.forgetEdits();
+        pending.restored(contents);
     }
 
-    // ---- replicas
-
-    /** Its object has changed places with another replica. */
-    public void passTo(DurableObject other) {
-        durable = other;
-    }
-
-    /** Its object has the state of the primary, and takes its place. Their parts have other numbers, so the next checkpoint has everything. */
-    public void succeed(UnsavedState primary) {
+    /** Builds on nothing from now on, so that the next record or file has the whole state. */
+    public void forgetSaved() {
         table.beginAnew();
-        baseline.moveTo(Baseline.NONE);
-        changed = ChangedParts.everything();
-        outside = primary.isOnlyHere();
-        if (primary.baseline.isConstructed()) {
-            baseline.constructed();
-        }
-        dirty = true;
+        baseline().moveTo(Baseline.NONE);
     }
 
-    public ReplicaDrift drift() {
-        return drift;
-    }
+    // ---- checkpoint files
 
-    /** Whether something was changed in this replica alone since it was {@link #inLine}. Looks as far as a journaled call does. */
-    public boolean hasStrayed() {
-        lookBeforeCall();
-        if (table.compares() && table.comparesLittle()) {
-            table.compareBeforeCall(this::foundOutside);
-        }
-        return lookAtHandedOut() || drift.hasStrayed();
-    }
-
-    /** The replicas have the same state. What was told and is in no checkpoint is not watched, and may differ again at any time. */
-    public void inLine() {
-        drift.inLine();
-        if (hasOutsideWrites()) {
-            drift.strayed();
-        }
-    }
-
-    // ---- atomic units
-
-    /** What of the state bears the mark of another durable object; null if that is not one. */
-    public static @Nullable UnsavedState of(Keeper keeper) {
-        return ObjectTable.listener(keeper) instanceof UnsavedState state ? state : null;
-    }
-
-    public DurableObject durable() {
-        return durable;
-    }
-
-    /** Whether an object can still be reached from the durable one. Takes as long as the state is large; for whoever has the lock. */
-    public boolean has(Object part) {
-        Object self = durable.object();
-        return self != null && table.reaches(self, part);
-    }
-
-    /** Whether an object came into the state by what was taken last, of which it is not known yet whether it is kept. */
-    public boolean isNew(Object part) {
-        long number = part instanceof Marked marked && !CopyRules.isCopied(part)
-                ? table.keeper().number(marked)
-                : 0;
-        return number > numberedBefore;
-    }
-
-    /** Whether anything that was changed may be a part of the state, since that was never saved, or has an object that bears no mark. */
-    public boolean mayHave(Object object) {
-        return !hasCheckpoint() || table.isKnown(object);
-    }
-
-    /** Whether calls may have put something into the state that no checkpoint has. */
-    public boolean mayHaveNew() {
-        return !changed.isEmpty() || !underWay.isEmpty() || hasOutsideWrites();
-    }
-
-    /** An atomic unit has copied an object, to be compared with what it holds now. */
-    public boolean isChangedInUnit(Object object) {
-        return !hasCheckpoint() || (table.isKnown(object) && table.isChanged(object, true));
-    }
-
-    /** A unit has changed something, which the next checkpoint in a file has to have, too. */
-    public void changedInUnit() {
-        drift.strayed();
-        dirty = true;
-    }
-
-    @Override
-    public String toString() {
-        return durable.toString();
-    }
-
-    // ---- checkpoints in files
-
-    /** Whether something is known to have been changed that neither the log nor a checkpoint has. May be asked by any thread. */
-    public boolean isOnlyHere() {
-        return outside || outsideUnderWay || hasOutsideWrites();
-    }
-
-    private boolean hasOutsideWrites() {
-        return !told.isEmpty() || !shared.isEmpty();
-    }
-
-    /** Whether something may have been changed that no call tells of. May be asked by any thread. */
+    /** Returns whether {@link #findChanges} may find any, other than by an audit. Called by any thread. */
     public boolean mayHaveChanged() {
-        return dirty || unknown || looks.isAnyOfFile() || hasOutsideWrites() || table.compares();
+        return pending.isFileStale()
+                || pending.outsideWrites().hasUnknown()
+                || verifications.hasFile()
+                || !pending.outsideWrites().isEmpty()
+                || table.compares();
     }
 
     /**
-     * Looks for all that was changed since the last checkpoint in a file.
+     * Audits a state that is not known to have changed, and returns whether it has to be saved after all. Called by any
+     * thread; does not wait for a long call.
      *
-     * @param last whether the object is given up then
-     * @param logsFirst whether the changes are committed to the log before the file is encoded
-     * @return whether there is anything
+     * @param last whether the object is released afterwards
      */
-    public boolean look(boolean last, boolean logsFirst) {
-        settle();
-        gather();
-        looks.lookAtFile(Long.MAX_VALUE, this::found);
-        reflected.beforeFile(last);
-        table.takeOutdated(array -> {
-            changed.changed(array);
-            dirty = true;
-        });
-        if (!dirty || changed.isKnown() || table.comparesLittle()) {
-            // What is known to have changed is written if anything is, so only then need it not be compared.
-            Consumer<Object> late = unmarked.foundByCheckpoint();
-            table.compare(
-                    each -> dirty
-                            && changed.isKnown()
-                            && ((logsFirst ? changed.has(each) : isKnown(each)) || underWay.has(each)),
-                    late.andThen(this::found));
-        }
-        return dirty;
+    public boolean auditFindsChanges(boolean last) {
+        return object().isReady()
+                && !object().lock().isHeldByCurrentThread()
+                && betweenCalls(() -> {
+                    reflected.beforeFile(last);
+                    return mayHaveChanged();
+                });
     }
 
-    /** What was changed since the last checkpoint in a file; from now on it is gathered anew. */
-    public ChangedParts take() {
-        ChangedParts taken = logged.merge(changed);
-        underWay = changed;
-        logged = ChangedParts.nothing();
-        changed = ChangedParts.nothing();
-        outsideUnderWay = outside;
-        outside = false;
-        baseline.fileEncoded();
-        dirty = false;
-        unsettled = durable.hasUncompensatedChanges();
+    /** Returns whether the state may be changed by reflection, so that every record and file gets an audit. */
+    public boolean isAlwaysAudited() {
+        return reflected.isSuspect();
+    }
+
+    /**
+     * Runs all mechanisms to find the changes since the last file, and returns whether there are any.
+     *
+     * @param last whether the object is released afterwards
+     * @param logsFirst whether the changes are committed to the journal before the file is encoded
+     */
+    public boolean findChanges(boolean last, boolean logsFirst) {
+        adoptWrittenFile();
+        gather();
+        verifications.verifyFile(Long.MAX_VALUE, pending.found);
+        reflected.beforeFile(last);
+        if (table.compares()) {
+            table.takeOutdated(array -> {
+                pending.changed().changed(array);
+                pending.markFileStale();
+            });
+        }
+        if (!pending.isFileStale() || pending.changed().isKnown() || table.comparesLittle()) {
+            table.compare(
+                    each -> willBeWritten(each, logsFirst),
+                    watchList.lateChangeReporter().andThen(pending.found));
+        }
+        return pending.isFileStale();
+    }
+
+    /** A part that is known to have changed is written only if there is a checkpoint at all. */
+    private boolean willBeWritten(Object part, boolean logsFirst) {
+        return pending.isFileStale()
+                && pending.changed().isKnown()
+                && ((logsFirst ? pending.changed().has(part) : pending.isChangedSinceFile(part))
+                        || pending.underWay().has(part));
+    }
+
+    /** Returns the changes since the last file, and starts to collect those for the file after this one. */
+    public ChangedParts takeForFile() {
+        ChangedParts taken = pending.takeForFile();
         table.forgetReferred();
         volume.reset();
         return taken;
     }
 
-    /** A checkpoint was taken, but is not written yet. */
-    public void taken(List<Object> written, SecondLook at, boolean whole) {
+    /** Begins the encoding of a file, with the whole state or with changes. */
+    public EncodedCheckpoint beginFile(boolean whole) {
+        EncodedRecords records = new EncodedRecords();
+        return new EncodedCheckpoint(records, GraphEncoding.forFile(table, records, whole, object().lock()));
+    }
+
+    /**
+     * Encodes a file that was begun.
+     *
+     * @param changes those that were taken; null for the whole state
+     * @param base the position of the file that the changes build on; 0 for the whole state
+     * @param inJournal whether the journal has the same state
+     */
+    public void encodeFile(
+            EncodedCheckpoint file, Object self, @Nullable ChangedParts changes, long base, boolean inJournal) {
+        long lastLogged = table.last();
+        GraphEncoding encoding = file.encoding();
+        long root = encoding.root(self);
+        if (changes != null) {
+            changes.writeTo(encoding, true);
+        }
+        encoding.finish();
+        file.finished(root, base);
+        if (changes == null) {
+            volume.stateBytes(file.records().bytes());
+        }
+        verifications.setFile(encoding.look(file.records().objects()));
         table.lookAtNew();
-        if (whole) {
-            underWay = ChangedParts.everything();
+        if (inJournal) {
+            addNumberedAfter(lastLogged, encoding.written());
+        } else if (changes == null) {
+            pending.allUnderWay();
         } else {
-            underWay.add(written);
+            pending.underWay().add(encoding.written());
         }
-        looks.ofFile(at);
-        shared.saved();
     }
 
-    /**
-     * As {@link #taken}, for a file whose state the log has, too.
-     *
-     * @param lastLogged the last number that was given before the file was encoded. Another thread may have added more
-     *     objects since, which the next commit has to write
-     */
-    public void takenAfterLog(List<Object> written, SecondLook at, long lastLogged) {
-        taken(List.of(), at, false);
+    /** Another thread may have added parts between the record and the file. The next record has to have them. */
+    private void addNumberedAfter(long lastLogged, List<Object> encoded) {
         if (table.last() > lastLogged) {
-            written.stream()
+            encoded.stream()
                     .filter(each -> table.isNumberedAfter(each, lastLogged))
-                    .forEach(changed::changed);
+                    .forEach(pending.changed()::changed);
         }
     }
 
-    /** It was written. Called by the thread that writes checkpoints, without the lock. */
-    public void written(long position) {
-        baseline.fileWritten(position);
+    /** Notes that the file is durable. Called without the lock, by the thread that writes checkpoints. */
+    public void fileWritten(long position) {
+        baseline().fileWritten(position);
     }
 
-    /** It could not be taken or written. */
-    public void putBack(ChangedParts taken, List<Object> written) {
-        changed.add(taken);
-        changed.add(written);
-        underWay = ChangedParts.nothing();
-        outside |= outsideUnderWay;
-        outsideUnderWay = false;
-        dirty = true;
-        looks.ofFile(null);
-        table.forgetEdits(written);
-    }
-
-    /**
-     * Goes on to look at what was written last, and then lets go of it.
-     *
-     * @return whether there is more to do
-     */
-    public boolean lookAgain() {
-        if (!looks.isAnyOfFile()) {
-            return table.letGo(MOST_LET);
+    /** Builds on the file that was written since this was last called, if any. */
+    public void adoptWrittenFile() {
+        if (baseline().hasWrittenFile()) {
+            pending.fileAdopted();
+            table.fileWritten(baseline().adoptFile());
         }
-        looks.lookAtFile(PIECE, this::foundOutside);
+    }
+
+    /** Notes that a file could not be encoded or written, so that the next one has its changes. */
+    public void fileFailed(ChangedParts taken, List<Object> encoded) {
+        pending.fileFailed(taken, encoded);
+        verifications.setFile(null);
+        table.forgetEdits(encoded);
+    }
+
+    /** Does one step of verifying the last file, or of dropping the references to its parts; false after the last. */
+    public boolean finishFileStep() {
+        if (!verifications.hasFile()) {
+            return table.letGo(RELEASED_REFERENCES);
+        }
+        verifications.verifyFile(VERIFIED_BYTES, pending.foundOutside);
         return true;
+    }
+
+    // ---- replicas
+
+    /** Moves this state to another durable object. */
+    public void moveTo(ObjectContext object, JournalMode mode, ChangeListener listener) {
+        binding.moveTo(object, mode, listener);
+    }
+
+    /** Stops tracking, because the object is about to get another state. */
+    public void retire() {
+        table.keeper().retire();
+        binding.retire();
+    }
+
+    /** Replaces the equal state of the primary. Their parts have other numbers, so the whole state is saved next. */
+    public void succeed(UnsavedState primary) {
+        forgetSaved();
+        pending.changedAnything();
+        if (primary.pending.hasUnlogged()) {
+            pending.markPossiblyUnlogged();
+        } else {
+            pending.forgetUnlogged();
+        }
+        if (primary.baseline().isConstructed()) {
+            baseline().constructed();
+        }
+        pending.markFileStale();
+    }
+
+    /** Returns whether this replica alone was changed since it was {@link #inLine}. Compares as much as a call does. */
+    public boolean hasStrayed() {
+        verifications.advance(VERIFIED_BYTES);
+        compareIfSmall();
+        return compareHandedOutBeforeCall() || drift().hasStrayed();
+    }
+
+    /** Notes that the replicas are equal. A part with a queued write is not tracked, and may differ again at any time. */
+    public void inLine() {
+        drift().inLine();
+        if (!pending.outsideWrites().isEmpty()) {
+            drift().strayed();
+        }
+    }
+
+    public ReplicaDrift drift() {
+        return pending.drift();
+    }
+
+    // ---- queries
+
+    /** Returns whether there is a saved state that the next record can build on. */
+    public boolean hasCheckpoint() {
+        return baseline().isSaved();
+    }
+
+    /** Returns whether an object is reachable from the durable one. Takes time proportional to the state. */
+    public boolean has(Object part) {
+        Object self = object().object();
+        return self != null && table.reaches(self, part);
+    }
+
+    /** Returns whether a changed object may be a part, because it was one once, or because the state was never saved. */
+    public boolean mayHave(Object object) {
+        return !hasCheckpoint() || table.isKnown(object);
+    }
+
+    /** Returns whether a copied object may be a part that has changed. */
+    public boolean mayHaveChanged(Object copied) {
+        return !hasCheckpoint() || (table.isKnown(copied) && table.isChanged(copied, true));
+    }
+
+    /** Returns whether a part has entered the state with the record whose outcome is still open. */
+    public boolean isNew(Object part) {
+        return part instanceof Marked marked
+                && !CopyRules.isCopied(part)
+                && table.keeper().number(marked) > numberedBefore;
+    }
+
+    /** Returns the durable object that has this state now. */
+    public ObjectContext object() {
+        return binding.object();
+    }
+
+    public ObjectTable table() {
+        return table;
+    }
+
+    public PendingChanges pending() {
+        return pending;
+    }
+
+    public Baseline baseline() {
+        return pending.baseline();
+    }
+
+    public WatchList watchList() {
+        return watchList;
+    }
+
+    public CallChanges calls() {
+        return calls;
+    }
+
+    public StateParts parts() {
+        return parts;
+    }
+
+    public LogVolume volume() {
+        return volume;
+    }
+
+    @Override
+    public String toString() {
+        return object().toString();
     }
 }

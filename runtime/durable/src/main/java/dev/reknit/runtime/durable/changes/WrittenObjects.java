@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The objects that entries of an undo log are about, without those that were copied and hold what they held. */
+/** Collects the objects that an undo log has entries for, except copied ones that are unchanged. */
 public final class WrittenObjects implements ChangedObjects {
     private final List<Object> written = new ArrayList<>();
 
     private WrittenObjects() {}
 
-    /** Those from a mark on, some more than once. */
+    /** Returns those from a mark on, possibly with duplicates. */
     public static List<Object> since(UndoLog log, int from) {
         WrittenObjects found = new WrittenObjects();
         log.changedSince(from, found);

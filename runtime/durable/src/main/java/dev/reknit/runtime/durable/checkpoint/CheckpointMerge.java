@@ -1,9 +1,9 @@
 package dev.reknit.runtime.durable.checkpoint;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.encoding.GraphMerge;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.store.Snapshot;
@@ -11,18 +11,18 @@ import dev.reknit.runtime.store.SnapshotOutput;
 import java.util.List;
 
 /**
- * Makes one full checkpoint of an increment and all that it builds on, from the files: calls on the object do not have to wait, however
- * large it is. Done by the thread that writes checkpoints, when the increments have become so many or so large that recovery, which
- * reads them all, would suffer.
+ * Merges an increment and the checkpoints below it into one full checkpoint. It reads only their files, so calls do not
+ * wait, however large the object is. The checkpoint writer does this once the increments are so many or so large that
+ * they would slow down recovery.
  */
 final class CheckpointMerge {
-    private static final int MOST_INCREMENTS = 32;
+    private static final int MAX_INCREMENTS = 32;
 
-    /** Of the size of the full checkpoint, so much may the increments on it have together. */
-    private static final double MOST_SHARE = 0.5;
+    /** The total size of the increments, relative to the full checkpoint, at which a merge is due. */
+    private static final double MAX_SHARE = 0.5;
 
-    private final DurableObject durable;
-    private final DurableStore store;
+    private final ObjectContext object;
+    private final StoreContext store;
     private final ObjectTable table;
     private final List<StoredCheckpoint> chain;
     private final StoredCheckpoint newest;
@@ -31,32 +31,30 @@ final class CheckpointMerge {
     /**
      * Creates a merge.
      *
-     * @param table has the numbers of the objects in them
+     * @param table has the numbers of the parts in the files
      * @param chain the full checkpoint, then the increments
      */
-    CheckpointMerge(DurableObject durable, ObjectTable table, List<StoredCheckpoint> chain) {
+    CheckpointMerge(ObjectContext object, ObjectTable table, List<StoredCheckpoint> chain) {
         this.table = table;
-        this.durable = durable;
-        this.store = durable.store();
+        this.object = object;
+        this.store = object.store();
         this.chain = chain;
         this.newest = chain.get(chain.size() - 1);
     }
 
-    /** Whether it is worth while. */
     static boolean isDue(List<StoredCheckpoint> chain) {
         long full = chain.get(0).snapshot().bytes();
         long above = 0;
         for (StoredCheckpoint each : chain.subList(1, chain.size())) {
             above += each.snapshot().bytes();
         }
-        return chain.size() > MOST_INCREMENTS || above > full * MOST_SHARE;
+        return chain.size() > MAX_INCREMENTS || above > full * MAX_SHARE;
     }
 
     /**
-     * Writes it.
+     * Writes and returns a full checkpoint with the state of the newest increment.
      *
-     * @return what says the same as the newest of the chain, and builds on nothing
-     * @throws dev.reknit.FaultToleranceException if it cannot be read or written; what there is, is as it was
+     * @throws dev.reknit.FaultToleranceException if a file cannot be read or written; the existing files are intact
      */
     StoredCheckpoint run() {
         for (StoredCheckpoint each : chain) {
@@ -75,10 +73,13 @@ final class CheckpointMerge {
         return new StoredCheckpoint(written, header);
     }
 
-    /** What is left out counts as saved no more; but what the log refers to by now is kept. */
+    /**
+     * Marks the unreachable parts as unsaved, except those that the journal has referred to since: they stay in the
+     * file.
+     */
     private void forgetOthers() {
 
-        durable.lock().lock();
+        object.lock().lock();
         try {
             table.forEachReferred(number -> {
                 if (merge.has(number)) {
@@ -87,14 +88,14 @@ final class CheckpointMerge {
             });
             merge.forEachLeftOut(table::forget);
         } finally {
-            durable.lock().unlock();
+            object.lock().unlock();
         }
     }
 
     private void write(CheckpointHeader header, SnapshotOutput output) {
-        long unused = output.add(CheckpointHeader.TYPE, header::write);
+        output.add(CheckpointHeader.TYPE, header::write);
         merge.write((type, bytes, length) -> {
-            long alsoUnused = output.add(type, to -> to.put(bytes, 0, length));
+            output.add(type, to -> to.put(bytes, 0, length));
         });
     }
 }

@@ -1,21 +1,21 @@
 package dev.reknit.runtime.durable.checkpoint;
 
-/** What made somebody write a checkpoint. */
+/** The cause of a checkpoint. */
 public enum CheckpointReason {
-    /** So many calls have changed something. */
+    /** The configured number of calls has changed the object. */
     EVERY,
-    /** So much time has passed since a change. */
+    /** The interval since a change has passed. */
     INTERVAL,
 
-    /** The redo records since the last one have reached their limit. */
+    /** The redo records since the last checkpoint have reached their limit. */
     LOG_SIZE,
-    /** An event that it was to be written on. */
+    /** An event occurred for which a checkpoint is configured. */
     EVENT,
-    /** The program, or an operator, asked for it. */
+    /** The application or an operator has asked for it. */
     ASKED,
-    /** Nobody has called the object for a while, so that perhaps nobody refers to it any more. */
+    /** The object has been idle for a while, and may be abandoned. */
     LEFT_ALONE,
-    /** The program gives up the object. */
+    /** The application releases the object. */
     RELEASED,
     /** The store is about to be closed. */
     SHUTDOWN

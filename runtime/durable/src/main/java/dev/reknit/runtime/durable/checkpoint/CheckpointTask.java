@@ -6,16 +6,16 @@ import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.CheckpointStatus;
 import dev.reknit.runtime.durable.changes.ChangedParts;
+import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
 import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.commit.CallJournal;
 import dev.reknit.runtime.durable.commit.CheckpointAppender;
-import dev.reknit.runtime.durable.commit.RedoJournal;
+import dev.reknit.runtime.durable.commit.Takeovers;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
-import dev.reknit.runtime.durable.format.EncodedRecords;
+import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.lifecycle.DurableStore;
-import dev.reknit.runtime.durable.replica.ReplicaSet;
-import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.store.Snapshot;
@@ -28,115 +28,117 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one checkpoint of an object: takes its state into memory while calls have to wait, then writes that while they go on. Run by
- * the thread of the store that writes checkpoints, so that there is one at a time.
+ * Writes one checkpoint of an object: encodes its changes in memory while calls wait, then writes the file while they
+ * continue. It runs on the store's checkpoint writer, so there is one at a time. The caller keeps the object reachable.
  */
-public final class CheckpointTask {
-    /** If so many increments could not be merged with the full checkpoint below them, a new one is made of the object. */
-    private static final int MOST_INCREMENTS = 256;
+final class CheckpointTask {
+    /** If merging has failed for so many increments, a full checkpoint is taken from the object. */
+    private static final int MAX_INCREMENTS = 256;
 
-    private static final long LONGEST_CLOSING_SECONDS = 5;
+    private static final long MAX_SHUTDOWN_WAIT_SECONDS = 5;
 
-    /** If a collection was changed while it was read so many times, one is not written. */
-    private static final int MOST_ATTEMPTS = 5;
+    /** How often to encode a state whose collections another thread is changing. */
+    private static final int MAX_ATTEMPTS = 5;
 
-    private final int attempt;
-    private final DurableObject durable;
-    private Object self;
+    private final CallJournal journal;
+    private final Triggers triggers;
+    private final UnsavedPin pin;
+    private final CheckpointFiles files;
     private final CheckpointReason reason;
     private final boolean needed;
-    private final DurableStore store;
+    private final ObjectContext object;
+    private final StoreContext store;
     private final Clock clock;
 
-    private final EncodedRecords records = new EncodedRecords();
+    private int attempt = 1;
+    private UnsavedState unsaved;
     private long changes;
     private long position;
     private long pauseNanos;
+
+    /** Whether a {@link LogCheckpoint} has taken the place of the file. */
     private boolean isLogged;
-    /** Whether nothing in it may still be taken back; otherwise those before it stay. */
+
+    /** Whether no change in the file can still be rolled back; otherwise the older files stay. */
     private boolean settled;
 
-    private UnsavedState unsaved;
+    /** The file that this one builds on; null for a full checkpoint. */
     private @Nullable StoredCheckpoint base;
 
-    /** What it has to have; null until that was taken. */
-    private @Nullable ChangedParts changed;
+    /** Null until the changes were taken from the state, as are the next two fields. */
+    private @Nullable ChangedParts taken;
 
-    private List<Object> written = List.of();
+    private @Nullable EncodedCheckpoint encoded;
     private @Nullable CheckpointHeader header;
 
-    /**
-     * Creates a task.
-     *
-     * @param self the object, which must stay until it is written
-     * @param needed whether to write one even if nothing was changed since the last
-     */
-    public CheckpointTask(DurableObject durable, Object self, CheckpointReason reason, boolean needed) {
-        this(durable, self, reason, needed, 1);
-    }
-
-    private CheckpointTask(DurableObject durable, Object self, CheckpointReason reason, boolean needed, int attempt) {
-        this.attempt = attempt;
-        this.durable = durable;
-        this.self = self;
+    /** Creates a task; with {@code needed}, it writes a file even if nothing has changed since the last. */
+    CheckpointTask(
+            CallJournal journal,
+            Triggers triggers,
+            UnsavedPin pin,
+            CheckpointFiles files,
+            CheckpointReason reason,
+            boolean needed) {
+        this.journal = journal;
+        this.triggers = triggers;
+        this.pin = pin;
+        this.files = files;
         this.reason = reason;
         this.needed = needed;
-        this.store = durable.store();
-        this.unsaved = durable.unsaved();
+        this.object = journal.object();
+        this.store = object.store();
+        this.unsaved = journal.unsaved();
         this.clock = store.environment().clock();
     }
 
     /**
-     * Writes it. If that fails, the checkpoints before are as they were, and the next one has what was to be in this.
+     * Writes the checkpoint. If that fails, the earlier ones are intact, and the next one has its changes.
      *
-     * @throws IllegalStateException if the object's saved state was not recovered, so that a checkpoint would take its place
-     * @throws dev.reknit.StateCaptureException if there is something that cannot be saved
-     * @throws dev.reknit.runtime.store.StoreException if it cannot be written
+     * @throws IllegalStateException if the object was not recovered, so that a checkpoint would replace its stored state
+     * @throws StateCaptureException if a part cannot be saved
+     * @throws dev.reknit.runtime.store.StoreException if the file cannot be written
      */
-    public void run() {
-        if (durable.state() != ObjectState.READY) {
+    void run() {
+        if (!object.isReady()) {
             checkHandedOver();
             return;
         }
         if (!needed
-                && durable.measures().changes() == 0
+                && object.measures().changes() == 0
                 && !unsaved.mayHaveChanged()
-                && !unsaved.reflected().findsAny(isLast())) {
+                && !unsaved.auditFindsChanges(isLast())) {
             return;
         }
         long start = clock.nanoTime();
-        if (!waitForCalls()) {
+        if (!lock()) {
             throw busy();
         }
-        if (durable.state() != ObjectState.READY) { // The call that was waited for may have closed it.
-            durable.lock().unlock();
+        if (!object.isReady()) { // The call that held the lock may have closed the object.
+            object.lock().unlock();
             checkHandedOver();
             return;
         }
         try {
-            if (take()) {
+            if (encodeAndUnlock()) {
                 Snapshot snapshot = store.store().writeSnapshot(position, this::write);
-                keep(snapshot, clock.nanoTime() - start);
+                written(snapshot, clock.nanoTime() - start);
                 if (reason != CheckpointReason.SHUTDOWN) {
-                    var unused = store.submit(durable::lookAgain);
-                    ReplicaSet replicas = durable.replicas();
-                    if (replicas != null) {
-                        replicas.ship();
-                    }
+                    finishLater(journal);
+                    object.extensions().forEach(ObjectExtension::checkpointed);
                 }
             } else if (isLogged && (reason == CheckpointReason.ASKED || reason == CheckpointReason.RELEASED)) {
-                store.store().awaitDurable(durable.log().last());
+                journal.awaitDurable();
             } else if (isLogged) {
-                store.store().hasten(durable.log().last());
+                store.store().hasten(object.log().last());
             }
         } catch (ConcurrentModificationException busy) {
-            putBack();
-            durable.measures().putBack(changes);
-            again(busy);
+            restoreChanges();
+            object.measures().putBack(changes);
+            retry(busy);
         } catch (Throwable failure) {
-            putBack();
-            durable.measures().failed(changes);
-            store.failed(durable, failure);
+            restoreChanges();
+            object.measures().failed(changes);
+            store.failed(object, failure);
             throw failure;
         }
     }
@@ -145,236 +147,221 @@ public final class CheckpointTask {
         return reason == CheckpointReason.SHUTDOWN || reason == CheckpointReason.RELEASED;
     }
 
-    /** Only who has asked, or has no other chance, is told. Others try again when the object is changed, or after a while. */
-    private RuntimeException busy() {
-        if (reason != CheckpointReason.SHUTDOWN) {
-            return new LockTimeoutException("No checkpoint of " + durable
-                    + " is written: an @Atomic method that holds it has not finished in time. Do not wait for a"
-                    + " checkpoint in it; if it needs the time, raise its lockTimeout");
-        }
-        IllegalStateException busy = new IllegalStateException(
-                "No checkpoint of " + durable + " is written at shutdown: a call on it is still running after "
-                        + LONGEST_CLOSING_SECONDS + " s. Journaled calls are durable");
-        store.failed(durable, busy);
-        return busy;
-    }
-
-    /** Another thread has changed a collection while it was read, without a call that this could wait for. It may have ended by now. */
-    private void again(ConcurrentModificationException busy) {
-        if (attempt < MOST_ATTEMPTS) {
-            new CheckpointTask(durable, self, reason, needed, attempt + 1).run();
-            return;
-        }
-        StateCaptureException failure = new StateCaptureException(
-                "No checkpoint of " + durable
-                        + " is written: another thread keeps changing a collection of its state. Change it in a"
-                        + " @Checkpointed or @Journaled method, which a checkpoint waits for, or use one of"
-                        + " java.util.concurrent",
-                busy);
-        durable.measures().failed(0);
-        if (reason != CheckpointReason.LEFT_ALONE) { // It is not, and is asked again when it is.
-            store.failed(durable, failure);
-        }
-        throw failure;
-    }
-
     /** Throws for an object that is not ready, unless a handover has saved it since the request. */
     private void checkHandedOver() {
-        if (!durable.origin().comesBack()
-                || durable.state() != ObjectState.CLOSED
+        if (!object.reloads()
+                || object.state() != ObjectState.CLOSED
                 || store.store().failure() != null) {
-            throw new IllegalStateException("No checkpoint of " + durable + " is written: " + durable.ending());
+            throw new IllegalStateException("No checkpoint of " + object + " is written: " + object.ending());
         }
     }
 
-    /**
-     * What calls have to wait for.
-     *
-     * @return false if there is nothing to write
-     */
-    private boolean take() {
-        long start = clock.nanoTime();
-        try {
-            // Another replica may have become the primary.
-            self = Objects.requireNonNull(durable.object());
-            unsaved = durable.unsaved();
-            isLogged = LogCheckpoint.replacesFile(durable, reason, needed) && LogCheckpoint.write(durable, isLast());
-            return !isLogged && unsaved.unmarked().read(this::takeChanges);
-        } finally {
-            pauseNanos = clock.nanoTime() - start;
-            durable.lock().unlock();
-        }
-    }
-
-    private boolean takeChanges() {
-        store.store().hasten(durable.log().last()); // It is written while the state is encoded.
-        RedoJournal effects = durable.effects();
-        boolean logsFirst =
-                effects != null && effects.backsFiles() && store.store().failure() == null;
-        if (!unsaved.look(isLast(), logsFirst) && !needed && durable.measures().changes() == 0) {
-            return false;
-        }
-        if (effects != null && logsFirst) {
-            position = effects.flushForFile();
-        }
-        ObjectLog journal = durable.log();
-        changes = durable.measures().takeChanges();
-        ChangedParts taken = unsaved.take();
-        changed = taken;
-        settled = durable.isSettled();
-        durable.triggers().taken();
-        durable.takenBackParts().checkpointTaken();
-        base = mayBuildOn(durable.base(), taken);
-        EncodedCheckpoint encoded = encode(taken, logsFirst);
-        durable.referred().save(false);
-        long root = encoded.root();
-        if (!logsFirst) {
-            position = store.store().isArchived() && store.store().failure() == null
-                    ? CheckpointAppender.appendCopy(durable, encoded)
-                    : Math.max(journal.last(), store.store().durable());
-        }
-        header = new CheckpointHeader(
-                durable.identity(),
-                journal.number(),
-                journal.hash(),
-                root,
-                base == null ? 0 : base.snapshot().number(),
-                reason == CheckpointReason.SHUTDOWN,
-                store.failureHistory().failures(),
-                store.failureHistory().millis());
-        journal.cut();
-        return true;
-    }
-
-    /** Takes the lock, if it can. At the end of the program it waits not for ever: a call may be under way that waits for the end itself, as one that has called {@code System.exit} does. */
-    private boolean waitForCalls() {
+    /** At shutdown the wait is limited: a running call may itself wait for the exit, as after {@code System.exit}. */
+    private boolean lock() {
         if (reason != CheckpointReason.SHUTDOWN) {
-            return durable.lock().await();
+            return object.lock().await();
         }
         try {
-            return durable.lock().tryLock(LONGEST_CLOSING_SECONDS, TimeUnit.SECONDS);
+            return object.lock().tryLock(MAX_SHUTDOWN_WAIT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException impossible) {
             throw new AssertionError("the thread that writes checkpoints was interrupted", impossible);
         }
     }
 
-    private @Nullable StoredCheckpoint mayBuildOn(@Nullable StoredCheckpoint last, ChangedParts taken) {
-        List<StoredCheckpoint> chain = last == null || !taken.isKnown()
-                ? null
-                : store.checkpointIndex().chain(last);
-        return chain == null || chain.size() > MOST_INCREMENTS ? null : last;
+    /** Only a timeout at shutdown is logged. Otherwise the requester gets it, or a trigger tries again. */
+    private RuntimeException busy() {
+        if (reason != CheckpointReason.SHUTDOWN) {
+            return new LockTimeoutException("No checkpoint of " + object
+                    + " is written: an @Atomic method that holds it has not finished in time. Do not wait for a"
+                    + " checkpoint in it; if it needs the time, raise its lockTimeout");
+        }
+        IllegalStateException busy = new IllegalStateException(
+                "No checkpoint of " + object + " is written at shutdown: a call on it is still running after "
+                        + MAX_SHUTDOWN_WAIT_SECONDS + " s. Journaled calls are durable");
+        store.failed(object, busy);
+        return busy;
     }
 
-    private EncodedCheckpoint encode(ChangedParts taken, boolean isInLog) {
-        long lastLogged = unsaved.table().last();
-        GraphEncoding encoding = GraphEncoding.forFile(unsaved.table(), records, base == null, durable.lock());
-        written = encoding.written();
-        long root = encoding.root(self);
-        if (base != null) {
-            taken.writeTo(encoding, true);
+    /** Another thread has changed a collection during the encoding, without the lock. It may have finished by now. */
+    private void retry(ConcurrentModificationException busy) {
+        if (attempt < MAX_ATTEMPTS) {
+            CheckpointTask next = new CheckpointTask(journal, triggers, pin, files, reason, needed);
+            next.attempt = attempt + 1;
+            next.run();
+            return;
         }
-        encoding.finish();
-        if (base == null) {
-            unsaved.volume().stateBytes(records.bytes());
+        StateCaptureException failure = new StateCaptureException(
+                "No checkpoint of " + object
+                        + " is written: another thread keeps changing a collection of its state. Change it in a"
+                        + " @Checkpointed or @Journaled method, which a checkpoint waits for, or use one of"
+                        + " java.util.concurrent",
+                busy);
+        object.measures().failed(0);
+        if (reason != CheckpointReason.LEFT_ALONE) { // The object was not idle after all; the pin tries again.
+            store.failed(object, failure);
         }
-        if (isInLog) {
-            unsaved.takenAfterLog(written, encoding.look(records.objects()), lastLogged);
-        } else {
-            unsaved.taken(written, encoding.look(records.objects()), base == null);
-        }
-        return new EncodedCheckpoint(records, encoding).finished(root, base == null ? 0 : base.position());
+        throw failure;
     }
+
+    // ---- while calls wait
+
+    /** Returns false if there is no file to write. */
+    private boolean encodeAndUnlock() {
+        long start = clock.nanoTime();
+        try {
+            unsaved = journal.unsaved(); // Another replica may have become the primary.
+            Object self = Objects.requireNonNull(object.object());
+            isLogged = LogCheckpoint.replacesFile(journal, reason, needed)
+                    && LogCheckpoint.write(journal, triggers, pin, isLast());
+            return !isLogged && unsaved.watchList().suspend(() -> encode(self));
+        } finally {
+            pauseNanos = clock.nanoTime() - start;
+            object.lock().unlock();
+        }
+    }
+
+    private boolean encode(Object self) {
+        ObjectLog log = object.log();
+        store.store().hasten(log.last()); // The journal is written while the state is encoded.
+        boolean logsFirst = journal.backsFiles() && store.store().failure() == null;
+        if (!unsaved.findChanges(isLast(), logsFirst)
+                && !needed
+                && object.measures().changes() == 0) {
+            return false;
+        }
+        if (logsFirst) {
+            position = journal.commitBeforeFile();
+        }
+        changes = object.measures().takeChanges();
+        ChangedParts parts = unsaved.takeForFile();
+        taken = parts;
+        settled = object.isSettled();
+        triggers.reset();
+        journal.beforeEncoding();
+        base = chooseBase(parts);
+        EncodedCheckpoint file = unsaved.beginFile(base == null);
+        encoded = file;
+        unsaved.encodeFile(file, self, base == null ? null : parts, base == null ? 0 : base.position(), logsFirst);
+        Takeovers.reportShared(unsaved);
+        journal.referred().save(false);
+        if (!logsFirst) {
+            position = store.store().isArchived() && store.store().failure() == null
+                    ? CheckpointAppender.appendCopy(object, file)
+                    : Math.max(log.last(), store.store().durable());
+        }
+        header = new CheckpointHeader(
+                object.identity(),
+                log.number(),
+                log.hash(),
+                file.root(),
+                base == null ? 0 : base.snapshot().number(),
+                reason == CheckpointReason.SHUTDOWN,
+                store.failureHistory().failures(),
+                store.failureHistory().millis());
+        log.cut();
+        return true;
+    }
+
+    private @Nullable StoredCheckpoint chooseBase(ChangedParts parts) {
+        StoredCheckpoint newest = journal.newestFile();
+        List<StoredCheckpoint> chain = newest == null || !parts.isKnown()
+                ? null
+                : store.checkpointIndex().chain(newest);
+        return chain == null || chain.size() > MAX_INCREMENTS ? null : newest;
+    }
+
+    // ---- while calls continue
 
     private void write(SnapshotOutput output) {
-        long unused = output.add(CheckpointHeader.TYPE, Objects.requireNonNull(header)::write);
-        records.forEach((type, bytes) -> {
-            long alsoUnused = output.add(type, to -> to.put(bytes));
-        });
+        output.add(CheckpointHeader.TYPE, Objects.requireNonNull(header)::write);
+        Objects.requireNonNull(encoded).records().forEach((type, bytes) -> output.add(type, to -> to.put(bytes)));
     }
 
-    private void keep(Snapshot snapshot, long tookNanos) {
-        StoredCheckpoint generation = new StoredCheckpoint(snapshot, Objects.requireNonNull(header));
-        store.written(generation); // First: a standby looks there for all that counts as saved.
-        unsaved.written(position);
-        durable.buildOn(generation);
-        durable.triggers().cost(tookNanos);
+    private void written(Snapshot snapshot, long tookNanos) {
+        StoredCheckpoint file = new StoredCheckpoint(snapshot, Objects.requireNonNull(header));
+        files.add(file); // First, since a standby looks there for everything that counts as saved.
+        unsaved.fileWritten(position);
+        journal.buildOn(file);
+        triggers.recordCost(tookNanos);
         CheckpointStatus.Written written = new CheckpointStatus.Written(
                 snapshot.number(), snapshot.created(), base == null, snapshot.bytes(), pauseNanos, tookNanos, position);
-        durable.measures().written(written);
-
+        object.measures().written(written);
         if (settled) {
-            store.prune(durable);
-            merge(generation);
+            files.prune();
+            merge(file);
         }
-        enter(generation, () -> tell(written));
-    }
-
-    /**
-     * Has the log say which checkpoints there are. If somebody is told then that the newest is safe, so has that to be.
-     *
-     * @param meanwhile is done while it is written
-     */
-    private void enter(StoredCheckpoint newest, Runnable meanwhile) {
-        long entry = store.enter(durable, newest.header().number());
+        // A caller that is told that its checkpoint is durable needs the list of files to be durable, too.
+        long list = files.appendList(file);
         boolean awaited = reason == CheckpointReason.ASKED;
         if (awaited) {
-            store.store().hasten(entry);
+            store.store().hasten(list);
         }
-        meanwhile.run();
+        publish(written);
         if (awaited) {
-            store.store().awaitDurable(entry);
+            store.store().awaitDurable(list);
         }
-        durable.hold().saved();
+        pin.saved();
     }
 
-    private void tell(CheckpointStatus.Written written) {
+    private void publish(CheckpointStatus.Written written) {
         if (store.environment().wants(CheckpointEvent.Written.class)) {
             store.environment()
                     .publish(new CheckpointEvent.Written(
-                            durable.toString(),
+                            object.toString(),
                             store.toString(),
                             reason.name(),
                             written.full(),
                             written.bytes(),
                             written.pauseNanos(),
                             written.tookNanos(),
-                            durable.measures().longestPauseNanos()));
+                            object.measures().longestPauseNanos()));
         }
     }
 
-    /** If that fails, the checkpoints are good all the same, and the next one tries again. */
+    /** A failed merge leaves the files intact, and the next checkpoint tries again. */
     private void merge(StoredCheckpoint newest) {
         List<StoredCheckpoint> chain = store.checkpointIndex().chain(newest);
         if (chain == null || !CheckpointMerge.isDue(chain)) {
             return;
         }
         try {
-            StoredCheckpoint full = new CheckpointMerge(durable, unsaved.table(), chain).run();
+            StoredCheckpoint full = new CheckpointMerge(object, unsaved.table(), chain).run();
             store.checkpointIndex().replace(newest, full);
-            durable.buildOn(full);
+            journal.buildOn(full);
             store.store().deleteSnapshot(newest.snapshot());
-            store.prune(durable);
+            files.prune();
         } catch (FaultToleranceException failure) {
-            store.failed(durable, failure);
+            store.failed(object, failure);
         }
     }
 
-    /** For the next one. At the end of the program a call may go on for ever; there is no next one then. */
-    private void putBack() {
-        ChangedParts taken = changed;
-        if (taken == null) {
+    /** Verifies the file in short steps between calls. Stops at a long call; the next checkpoint does the rest. */
+    private static void finishLater(CallJournal journal) {
+        ObjectContext object = journal.object();
+        var unused = object.store().writer().submit(() -> {
+            while (journal.betweenCalls(
+                    () -> object.isReady() && journal.unsaved().finishFileStep())) {}
+        });
+    }
+
+    /** Leaves the changes for the next checkpoint. At shutdown a call may never end, and then there is no next one. */
+    private void restoreChanges() {
+        ChangedParts parts = taken;
+        if (parts == null) {
             return;
         }
         if (reason != CheckpointReason.SHUTDOWN) {
-            durable.lock().lock();
-        } else if (!waitForCalls()) {
-            durable.close();
+            object.lock().lock();
+        } else if (!lock()) {
+            object.close("its store was closed");
+            object.journal().close("store " + store + " was closed");
             return;
         }
         try {
-            unsaved.putBack(taken, written);
+            unsaved.fileFailed(
+                    parts, encoded == null ? List.of() : encoded.encoding().written());
         } finally {
-            durable.lock().unlock();
+            object.lock().unlock();
         }
     }
 }

@@ -1,51 +1,55 @@
 package dev.reknit.runtime.durable.checkpoint;
 
 import dev.reknit.runtime.durable.changes.UnsavedState;
-import dev.reknit.runtime.durable.context.ObjectState;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.durable.commit.CallJournal;
+import dev.reknit.runtime.durable.context.Measures;
+import dev.reknit.runtime.durable.context.ObjectContext;
 
 /**
- * The checkpoint of a small keyed object that writes no file: it logs the changes that the log lacks, and leaves the
- * rest to compaction.
+ * The checkpoint of a small keyed object, which writes no file: it appends the changes that the journal lacks, and leaves
+ * the rest to compaction.
  */
-public final class LogCheckpoint {
+final class LogCheckpoint {
     private LogCheckpoint() {}
 
-    /** Returns whether an object is kept in the log and in packs, rather than in files of its own. */
-    public static boolean isPacked(DurableObject durable) {
-        return durable.key() != null
-                && durable.store().context().isJournalBounded()
-                && durable.replicas() == null
-                && (durable.effects() != null || durable.origin().isObtainedByKey())
-                && durable.unsaved().volume().isSmall();
+    /** Returns whether an object is kept in the journal and in packs, rather than in files of its own. */
+    static boolean isPacked(CallJournal journal) {
+        ObjectContext object = journal.object();
+        return object.identity().key() != null
+                && object.store().isJournalBounded()
+                && !object.hasReplicas()
+                && journal.allowsPacking()
+                && journal.unsaved().volume().isSmall();
     }
 
     /** Returns false where the application has asked for a file, which is a restore point. */
-    public static boolean replacesFile(DurableObject durable, CheckpointReason reason, boolean needed) {
+    static boolean replacesFile(CallJournal journal, CheckpointReason reason, boolean needed) {
+        ObjectContext object = journal.object();
         boolean isImplicit = switch (reason) {
             case LOG_SIZE, LEFT_ALONE, RELEASED, SHUTDOWN -> true;
-            case EVERY, INTERVAL, EVENT, ASKED -> durable.origin().isObtainedByKey();
+            case EVERY, INTERVAL, EVENT, ASKED -> object.isObtainedByKey();
         };
-        boolean isHandedOver =
-                reason == CheckpointReason.SHUTDOWN && durable.context().isMovable() && durable.effects() != null;
+        boolean isHandedOver = reason == CheckpointReason.SHUTDOWN && object.isMovable() && !journal.replaysCalls();
         return isImplicit
                 && !needed
-                && (isPacked(durable) || isHandedOver)
-                && durable.store().store().failure() == null;
+                && (isPacked(journal) || isHandedOver)
+                && object.store().store().failure() == null;
     }
 
     /**
-     * Logs the changes. The caller holds the lock.
+     * Appends the changes. The caller holds the lock.
      *
+     * @param isLast whether the object is released afterwards
      * @return false if a file has to follow, because the object has turned out to be large or could not be logged
      */
-    static boolean write(DurableObject durable, boolean isLast) {
-        UnsavedState unsaved = durable.unsaved();
+    static boolean write(CallJournal journal, Triggers triggers, UnsavedPin pin, boolean isLast) {
+        UnsavedState unsaved = journal.unsaved();
+        Measures measures = journal.object().measures();
         try {
-            boolean unused = unsaved.unmarked().read(() -> {
-                if ((unsaved.look(isLast, true) || durable.measures().changes() > 0) && unsaved.mayHaveNew()) {
-                    durable.calls().save();
+            unsaved.watchList().suspend(() -> {
+                if ((unsaved.findChanges(isLast, true) || measures.changes() > 0)
+                        && unsaved.pending().mayHaveNewParts()) {
+                    journal.save();
                 }
                 return true;
             });
@@ -55,26 +59,9 @@ public final class LogCheckpoint {
         if (!unsaved.volume().isSmall()) {
             return false;
         }
-        long unused = durable.measures().takeChanges();
-        durable.triggers().taken();
-        durable.hold().saved();
+        measures.takeChanges();
+        triggers.reset();
+        pin.saved();
         return true;
-    }
-
-    /** Logs the changes on the calling thread, unless it would have to wait; returns whether it did. */
-    public static boolean tryNow(DurableObject durable) {
-        if (UndoLog.current() != null
-                || durable.isRequested()
-                || durable.lock().isHeldByCurrentThread()
-                || !durable.lock().tryLock()) {
-            return false;
-        }
-        try {
-            return durable.state() == ObjectState.READY
-                    && replacesFile(durable, CheckpointReason.RELEASED, false)
-                    && write(durable, true);
-        } finally {
-            durable.lock().unlock();
-        }
     }
 }

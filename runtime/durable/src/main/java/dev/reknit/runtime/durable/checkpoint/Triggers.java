@@ -1,8 +1,7 @@
 package dev.reknit.runtime.durable.checkpoint;
 
-import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.YoungDaly;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.lang.ref.Reference;
 import java.util.concurrent.TimeUnit;
@@ -10,79 +9,73 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When checkpoints of one object are written without being asked for. From a change to the checkpoint that an interval will bring, the object is
- * referred to, so that the change is not lost with the object.
+ * Requests the automatic checkpoints of one object: after a number of calls, after an interval, when its journal has
+ * grown large, and while the JVM exits. The timer of an interval keeps the changed object reachable. Thread-safe.
  */
-public final class Triggers {
+final class Triggers {
     private static final double FIRST_COST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    private static final double SHORTEST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final double LONGEST_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final double MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final double MAX_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
 
-    /** How much a measurement counts among those before. */
+    /** The weight of the newest cost in the moving average. */
     private static final double WEIGHT = 0.25;
 
-    private final DurableObject durable;
-    private final Environment environment;
+    private final ObjectContext object;
+    private final CheckpointRequests requests;
     private final AtomicBoolean requested = new AtomicBoolean();
 
-    /** Whether there was a reason for another one while one was waited for. */
+    /** Whether a trigger has fired while a checkpoint was pending. */
     private volatile boolean another;
 
-    private int since;
+    private int callsSinceCheckpoint;
     private volatile @Nullable Cancellable timer;
     private volatile double costNanos = FIRST_COST_NANOS;
     private volatile boolean stopped;
 
-    public Triggers(DurableObject durable, Environment environment) {
-        this.durable = durable;
-        this.environment = environment;
+    Triggers(ObjectContext object, CheckpointRequests requests) {
+        this.object = object;
+        this.requests = requests;
     }
 
-    /** A call has changed something. */
-    public void changed() {
-        if (durable.effects() != null
-                && !requested.get()
-                && durable.unsaved().volume().needsCheckpoint(durable.store().isOfOneObject())) {
+    /** Counts a call that has changed the object. */
+    void changedByCall(boolean isJournalLarge) {
+        if (isJournalLarge && !requested.get()) {
             fire(CheckpointReason.LOG_SIZE);
         }
-        int every = durable.type().every();
+        int every = object.type().every();
         if (every > 0) {
             count(every);
         }
-        changedOutside();
+        changed();
     }
 
     private synchronized void count(int every) {
-        if (++since >= every) {
-            since = 0;
+        if (++callsSinceCheckpoint >= every) {
+            callsSinceCheckpoint = 0;
             fire(CheckpointReason.EVERY);
         }
     }
 
-    /** Something was changed that is no call. */
-    public void changedOutside() {
-        if (timer == null && durable.type().intervalNanos() != 0) {
-            armOnce();
+    /** Starts the interval, if the object has one and it is not running. */
+    void changed() {
+        if (timer == null && object.type().intervalNanos() != 0) {
+            startInterval();
         }
     }
 
-    private synchronized void armOnce() {
-        if (timer == null && !stopped) {
-            arm();
-        }
-    }
-
-    /** Something was changed while the program ends, so there may be no time to wait. */
-    public void ending() {
+    /** Requests a checkpoint at once, because the JVM exits. */
+    void exiting() {
         fire(CheckpointReason.SHUTDOWN);
     }
 
-    private void arm() {
-        Object self = durable.object();
-        timer = environment.scheduler().schedule(intervalNanos(), () -> {
-            elapsed();
-            Reference.reachabilityFence(self);
-        });
+    private synchronized void startInterval() {
+        if (timer == null && !stopped) {
+            Object self = object.object();
+            timer = object.store().environment().scheduler().schedule(intervalNanos(), () -> {
+                elapsed();
+                Reference.reachabilityFence(self);
+            });
+        }
     }
 
     private void elapsed() {
@@ -92,24 +85,23 @@ public final class Triggers {
         fire(CheckpointReason.INTERVAL);
     }
 
-    /** How long it is from a change to a checkpoint, in nanoseconds. */
-    long intervalNanos() {
-        if (!durable.type().isAutomatic()) {
-            return durable.type().intervalNanos();
+    private long intervalNanos() {
+        if (!object.type().isAutomatic()) {
+            return object.type().intervalNanos();
         }
         double best =
-                YoungDaly.interval(costNanos, durable.store().failureHistory().meanNanosBetweenFailures());
-        return (long) Math.max(SHORTEST_NANOS, Math.min(LONGEST_NANOS, best));
+                YoungDaly.interval(costNanos, object.store().failureHistory().meanNanosBetweenFailures());
+        return (long) Math.max(MIN_INTERVAL_NANOS, Math.min(MAX_INTERVAL_NANOS, best));
     }
 
     private void fire(CheckpointReason reason) {
         another = true;
         if (!stopped && requested.compareAndSet(false, true)) {
             another = false;
-            var unused = durable.request(reason, false).whenComplete((done, failure) -> {
+            var unused = requests.request(reason, false).whenComplete((done, failure) -> {
                 requested.set(false);
                 if (failure != null) {
-                    again();
+                    changed(); // Tries again after the interval.
                 } else if (another) {
                     fire(reason);
                 }
@@ -117,14 +109,9 @@ public final class Triggers {
         }
     }
 
-    /** One has failed; an interval goes on. */
-    private void again() {
-        changedOutside();
-    }
-
-    /** A checkpoint is taken: what comes later counts from here. */
-    synchronized void taken() {
-        since = 0;
+    /** Starts counting calls and time again, because a checkpoint is being taken. */
+    synchronized void reset() {
+        callsSinceCheckpoint = 0;
         Cancellable running = timer;
         if (running != null) {
             running.cancel();
@@ -132,13 +119,13 @@ public final class Triggers {
         }
     }
 
-    /** A checkpoint has cost so much. */
-    void cost(long nanos) {
+    /** Adds the duration of a checkpoint to the average, on which an automatic interval depends. */
+    void recordCost(long nanos) {
         costNanos += (nanos - costNanos) * WEIGHT;
     }
 
-    public synchronized void stop() {
+    synchronized void stop() {
         stopped = true;
-        taken();
+        reset();
     }
 }

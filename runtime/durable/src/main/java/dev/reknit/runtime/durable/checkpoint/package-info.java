@@ -1,6 +1,6 @@
 /**
- * When checkpoints are due, and how they are written, found, merged and pruned.
- * Start reading at {@link dev.reknit.runtime.durable.checkpoint.CheckpointTask}.
+ * Decides when the checkpoints of a durable object are due, and writes, merges and prunes them. Start reading at
+ * {@link dev.reknit.runtime.durable.checkpoint.Checkpointer}.
  */
 @NullMarked
 package dev.reknit.runtime.durable.checkpoint;

@@ -1,30 +1,49 @@
 package dev.reknit.runtime.durable.commands;
 
 import dev.reknit.runtime.durable.changes.Baseline;
+import dev.reknit.runtime.durable.changes.CallChanges;
+import dev.reknit.runtime.durable.changes.ChangeListener;
 import dev.reknit.runtime.durable.changes.ChangedParts;
+import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
+import dev.reknit.runtime.durable.changes.PendingChanges;
 import dev.reknit.runtime.durable.changes.UnsavedState;
-import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
+import dev.reknit.runtime.durable.commit.CallJournal;
 import dev.reknit.runtime.durable.commit.CheckpointAppender;
-import dev.reknit.runtime.durable.context.ObjectState;
-import dev.reknit.runtime.durable.lifecycle.CallJournal;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.commit.Takeovers;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the log of an object replayable: a command has to meet the same state in recovery as it did at first. So all
+ * Keeps the journal of an object replayable: a command has to meet the same state in recovery as it did at first. So all
  * other changes are logged as a checkpoint before it, and the changes of a call that may not be deterministic are logged
  * after it. Guarded by the object's lock.
  */
-public final class CommandJournal implements CallJournal {
+public final class CommandJournal extends CallJournal {
     /** After so many calls on a constructed object, most of its state is new, and tracking the parts does not pay. */
-    private static final int MOST_FIRST_CALLS = 1 << 12;
+    private static final int MAX_FIRST_CALLS = 1 << 12;
 
-    private final DurableObject durable;
+    /** The copies that a call makes before its body runs. */
+    private static final CallChanges.Source OPENING = new CallChanges.Source() {
+        @Override
+        public boolean hasRun() {
+            return false;
+        }
+
+        @Override
+        public boolean assumesChange() {
+            return false;
+        }
+    };
+
+    private final ReplayRisks risks = new ReplayRisks();
 
     /** Whether the running call is not journaled, but encloses one that is. */
     private boolean mixed;
+
+    /** Whether a rollback has left a hash table in an order that the journal does not lead to. */
+    private boolean reordered;
 
     /** The position of the logged checkpoint with the constructed state; 0 if there is none. */
     private long constructedAt;
@@ -32,105 +51,124 @@ public final class CommandJournal implements CallJournal {
     /** The {@link #count} when the last call ended, which shows whether the next one is journaled. */
     private long entries;
 
-    public CommandJournal(DurableObject durable) {
-        this.durable = durable;
+    public CommandJournal(ObjectContext object, ChangeListener listener) {
+        super(object, listener);
+    }
+
+    @Override
+    public boolean replaysCalls() {
+        return true;
     }
 
     @Override
     public long count() {
-        return durable.journal().calls();
+        return object().journal().calls();
     }
 
-    /** Notes that another replica has taken the object's place. */
-    public void replaced() {
-        entries = count();
+    @Override
+    public void reordered(Object hashTable) {
+        unsaved().pending().changed().changed(hashTable);
+        reordered = true;
     }
 
-    /** As {@link dev.reknit.runtime.journal.JournalOwner#beforeCall}. */
+    // ---- calls
+
+    @Override
     public void beforeCall(UndoLog log, int from) {
-        UnsavedState state = durable.unsaved();
-        mixed |= durable.lock().getHoldCount() > 1;
+        UnsavedState state = unsaved();
+        mixed |= object().lock().getHoldCount() > 1;
         if (state.table().comparesLittle()) {
-            if (state.table().compares()) {
-                state.table().compareBeforeCall(state::foundOutside);
-            }
-        } else if (log.mark() != from && state.calls().readOpening(log, from)) {
-            state.changedByCall(true);
+            state.compareIfSmall();
+        } else if (log.mark() != from && state.calls().read(OPENING, log, from)) {
+            state.pending().markUnlogged();
         }
-        state.lookBeforeCall();
-        if (state.unmarked().isAnyGiven()) {
-            state.unmarked().compareGiven(true, state::foundOutside);
-        }
-        boolean anyNew = state.lookAtHandedOut();
-        if (state.differsFromLog()) {
-            state.settle();
-            if (state.differsFromLog()) {
-                logChanges(log);
+        boolean anyNew = state.compareBeforeCall();
+        if (differsFromJournal()) {
+            state.adoptWrittenFile();
+            if (differsFromJournal()) {
+                logChanges(log, true);
             }
         }
         if (state.baseline().isConstructed()) {
-            state.logConstructed(() -> constructedAt = logChanges(log));
+            saveConstructed(() -> constructedAt = logChanges(log, true));
         }
         if (anyNew) {
-            state.unmarked().forgetUnknown();
+            state.watchList().dropUnknown();
         }
     }
 
-    /** As {@link dev.reknit.runtime.journal.JournalOwner#numberOf}. */
+    /** Returns whether a replayed command would meet another state than the one in memory. */
+    private boolean differsFromJournal() {
+        return reordered || unsaved().pending().hasUnlogged();
+    }
+
+    @Override
     public long numberOf(Object argument, UndoLog log) {
-        UnsavedState state = durable.unsaved();
-        if (!state.unmarked().mayBePart(argument)) {
+        UnsavedState state = unsaved();
+        if (!state.watchList().mayBePart(argument)) {
             return 0;
         }
-        state.settle();
-        if ((!state.table().isSaved(argument) || state.underWay().has(argument))
+        state.adoptWrittenFile();
+        PendingChanges pending = state.pending();
+        if ((!state.table().isSaved(argument) || pending.underWay().has(argument))
                 && (!state.hasCheckpoint()
-                        || !state.changed().isEmpty()
-                        || !state.underWay().isEmpty())) {
-            logChanges(log);
+                        || !pending.changed().isEmpty()
+                        || !pending.underWay().isEmpty())) {
+            logChanges(log, true);
         }
         return state.table().refer(argument);
     }
 
     @Override
     public boolean callEnded(UndoLog log, int from, boolean settled) {
-        UnsavedState state = durable.unsaved();
+        UnsavedState state = unsaved();
         boolean journaled = entries != count();
         entries = count();
-        if (entries == MOST_FIRST_CALLS && state.baseline().position() == constructedAt && durable.base() == null) {
-            state.changedAnything();
+        if (entries == MAX_FIRST_CALLS && state.baseline().position() == constructedAt && newestFile() == null) {
+            state.pending().changedAnything();
         }
-        boolean any = state.calls().readOutermost(log, from, journaled);
+        boolean any = journaled
+                ? risks.readOutermost(state, log, from)
+                : state.calls().readOutermost(CallChanges.Source.ORDINARY, log, from);
         if (any) {
-            state.changedByCall(mixed || !journaled || state.calls().doubts().isUnrepeatable());
+            changed(journaled && !mixed);
         }
         state.drift().committed(any);
         mixed = false;
         if (any || journaled) {
-            logIfDoubted(log, settled);
+            logIfRisky(log, settled);
         }
         return any || journaled;
     }
 
-    /** Notes the end of a journaled call within another call on the object. */
+    @Override
     public void innerCallEnded(UndoLog log, int from, boolean settled) {
-        durable.unsaved().calls().readInner(log, from);
-        logIfDoubted(log, settled);
+        if (risks.readInner(unsaved(), log, from)) {
+            changed(true);
+        }
+        logIfRisky(log, settled);
     }
 
-    private void logIfDoubted(UndoLog log, boolean settled) {
-        if (durable.unsaved().calls().doubts().take()
-                && settled
-                && durable.replicas() == null
-                && durable.state() == ObjectState.READY) {
+    private void changed(boolean byCommandAlone) {
+        if (byCommandAlone && !risks.isNondeterministic()) {
+            unsaved().pending().markFileStale();
+        } else {
+            unsaved().pending().markUnlogged();
+        }
+    }
+
+    private void logIfRisky(UndoLog log, boolean settled) {
+        if (risks.take() && settled && !object().hasReplicas() && object().isReady()) {
             try {
-                logChanges(log);
-                durable.journal().belongsToCall();
+                logChanges(log, true);
+                object().journal().belongsToCall();
             } catch (RuntimeException | VirtualMachineError unlogged) {
-                // The command is in the log, and the next checkpoint reports the cause.
+                // The command is in the journal, and the next checkpoint reports the cause.
             }
         }
     }
+
+    // ---- records
 
     @Override
     public void flush() {
@@ -142,35 +180,67 @@ public final class CommandJournal implements CallJournal {
         logChanges(null, true);
     }
 
-    private long logChanges(UndoLog log) {
-        return logChanges(log, true);
-    }
-
     /** Appends a checkpoint and returns its position; {@code log} is null outside of calls. */
     private long logChanges(@Nullable UndoLog log, boolean savesReferred) {
-        UnsavedState state = durable.unsaved();
-        state.settle();
-        EncodedCheckpoint taken = state.takeForLog();
+        UnsavedState state = unsaved();
+        state.adoptWrittenFile();
+        EncodedCheckpoint record = encode();
         long position;
         try {
             if (savesReferred) {
-                durable.saveReferred();
+                referred().save(true);
             }
-            position = CheckpointAppender.append(durable, taken, false);
+            position = CheckpointAppender.append(object(), record, false);
         } catch (Throwable failure) {
-            state.putBack(taken);
+            state.recordFailed(record);
             throw failure;
         }
         if (log != null && log.depth() > 1) {
             ChangedParts parts = ChangedParts.nothing();
-            parts.add(state.changed());
-            parts.add(state.underWay());
-            parts.add(List.copyOf(taken.encoding().written()));
-            long base = taken.base() == 0 ? Baseline.NONE : taken.base();
-            LoggedCheckpointUndo.note(log, new LoggedCheckpointUndo.Enclosed(durable, position, base, parts));
+            parts.add(state.pending().changed());
+            parts.add(state.pending().underWay());
+            parts.add(List.copyOf(record.encoding().written()));
+            long base = record.base() == 0 ? Baseline.NONE : record.base();
+            LoggedCheckpointUndo.note(log, new LoggedCheckpointUndo.Enclosed(this, position, base, parts));
         }
-        state.keep(taken, position);
-        state.shared().saved();
+        appended(record, position);
+        Takeovers.reportShared(state);
         return position;
+    }
+
+    @Override
+    public void appended(EncodedCheckpoint record, long position) {
+        super.appended(record, position);
+        reordered = false;
+    }
+
+    @Override
+    public boolean allowsPacking() {
+        return object().isObtainedByKey();
+    }
+
+    /** Only the live object can turn its commands into a state. */
+    @Override
+    public boolean isCostlyToCompact() {
+        return object().log().last() != 0 && object().measures().changes() > 0;
+    }
+
+    // ---- replicas, which always log commands
+
+    @Override
+    public void exchange(CallJournal other) {
+        super.exchange(other);
+        CommandJournal peer = (CommandJournal) other;
+        boolean wasReordered = reordered;
+        reordered = peer.reordered;
+        peer.reordered = wasReordered;
+        entries = count();
+        peer.entries = peer.count();
+    }
+
+    @Override
+    public void forgetState() {
+        super.forgetState();
+        reordered = false;
     }
 }

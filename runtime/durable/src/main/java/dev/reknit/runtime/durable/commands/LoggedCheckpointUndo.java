@@ -1,13 +1,15 @@
 package dev.reknit.runtime.durable.commands;
 
 import dev.reknit.runtime.durable.changes.ChangedParts;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.commit.CallJournal;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
 import java.util.Objects;
 
-/** Of a checkpoint in the log that was written within calls that go on: it is no good any more if one of them is taken back. */
+/** Voids a checkpoint that was logged within running calls, if one of them is rolled back. */
 final class LoggedCheckpointUndo extends Undo {
     private static final Undo INSTANCE = new LoggedCheckpointUndo();
 
@@ -16,13 +18,13 @@ final class LoggedCheckpointUndo extends Undo {
     /**
      * Such a checkpoint.
      *
-     * @param durable not its state: another replica may have its place by the time this is taken back
-     * @param base the position from which on it has all changes; negative if it has everything
-     * @param parts what it has
+     * @param journal not the state, since another replica may be the primary by the time of the rollback
+     * @param base the position that it builds on; negative if it has the whole state
+     * @param parts its contents
      */
-    record Enclosed(DurableObject durable, long position, long base, ChangedParts parts) {}
+    record Enclosed(CallJournal journal, long position, long base, ChangedParts parts) {}
 
-    /** Notes one that the innermost scope has written. */
+    /** Adds the undo entry for a checkpoint that the innermost scope has logged. */
     static void note(UndoLog log, Enclosed checkpoint) {
         log.begin(1, 1);
         log.put(checkpoint);
@@ -30,34 +32,47 @@ final class LoggedCheckpointUndo extends Undo {
         log.end(INSTANCE);
     }
 
-    /** It has nothing that a failure of that scope itself takes back. */
+    /** The checkpoint has no change of the scope that logged it, so it survives the failure of that scope. */
     @Override
     protected void undo(UndoLog log) {
         long depth = log.takeNumber();
         Enclosed checkpoint = (Enclosed) Objects.requireNonNull(log.takeReference());
         if (log.depth() < depth) {
-            checkpoint.durable().unsaved().voided(checkpoint.position(), checkpoint.base(), checkpoint.parts());
-            appendMark(checkpoint);
-            log.afterwards(() -> awaitMark(checkpoint.durable()));
+            restoreChanges(checkpoint);
+            appendAbort(checkpoint);
+            log.afterwards(() -> awaitAbort(checkpoint.journal()));
         } else {
             log.logAgain(() -> note(log, checkpoint));
         }
     }
 
-    private static void appendMark(Enclosed checkpoint) {
+    /** While no record builds on the checkpoint, the next one can take its place. Otherwise that has the whole state. */
+    private static void restoreChanges(Enclosed checkpoint) {
+        ObjectContext object = checkpoint.journal().object();
+        UnsavedState state = checkpoint.journal().unsaved();
+        if (object.lock().isHeldByCurrentThread()
+                && !object.hasReplicas()
+                && state.baseline().position() == checkpoint.position()) {
+            state.recordVoided(checkpoint.base(), checkpoint.parts());
+        } else {
+            state.pending().lostUnknown();
+        }
+    }
+
+    private static void appendAbort(Enclosed checkpoint) {
         try {
-            long unused = checkpoint.durable().log().abort(checkpoint.position());
+            checkpoint.journal().object().log().abort(checkpoint.position());
         } catch (StoreException failed) {
             // The store has reported that, and rejects every call from now on.
         }
     }
 
-    /** The checkpoint may have changes of the call that has failed, which must not come back once its caller knows. */
-    private static void awaitMark(DurableObject durable) {
+    /** The checkpoint may have changes of the failed call, which must not reappear once its caller has seen the failure. */
+    private static void awaitAbort(CallJournal journal) {
         try {
-            durable.store().store().awaitDurable(durable.log().last());
-        } catch (StoreException ended) {
-            // It tells so itself, and refuses every call from now on.
+            journal.awaitDurable();
+        } catch (StoreException failed) {
+            // As above.
         }
     }
 

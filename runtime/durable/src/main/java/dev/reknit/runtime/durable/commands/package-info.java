@@ -1,6 +1,6 @@
 /**
- * Keeps the log of an object replayable if it logs commands.
- * Start reading at {@link dev.reknit.runtime.durable.commands.CommandJournal}.
+ * The journal mode that logs calls instead of their effects. All that replay demands of change detection is here. Start
+ * reading at {@link dev.reknit.runtime.durable.commands.CommandJournal}.
  */
 @NullMarked
 package dev.reknit.runtime.durable.commands;

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
-import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
+import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.format.CheckpointStamp;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.journal.ObjectLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,26 +18,26 @@ public final class CheckpointAppender {
      *
      * @param ofUnit whether it counts only if a transaction commits, whose record then has the time
      */
-    public static long append(DurableObject durable, EncodedCheckpoint taken, boolean ofUnit) {
-        return append(durable, taken, ofUnit ? null : CheckpointStamp.now(false));
+    public static long append(ObjectContext object, EncodedCheckpoint taken, boolean ofUnit) {
+        return append(object, taken, ofUnit ? null : CheckpointStamp.now(false));
     }
 
     /** Appends a copy of a checkpoint that is about to be written to a file, and returns the position for that file. */
-    public static long appendCopy(DurableObject durable, EncodedCheckpoint taken) {
-        return append(durable, taken, CheckpointStamp.now(true));
+    public static long appendCopy(ObjectContext object, EncodedCheckpoint taken) {
+        return append(object, taken, CheckpointStamp.now(true));
     }
 
-    private static long append(DurableObject durable, EncodedCheckpoint taken, @Nullable CheckpointStamp stamp) {
-        ObjectLog journal = durable.log();
+    private static long append(ObjectContext object, EncodedCheckpoint taken, @Nullable CheckpointStamp stamp) {
+        ObjectLog journal = object.log();
         CheckpointHeader header = new CheckpointHeader(
-                durable.identity(),
+                object.identity(),
                 journal.declared(),
                 journal.hash(),
                 taken.root(),
                 taken.base(),
                 false,
-                durable.store().failureHistory().failures(),
-                durable.store().failureHistory().millis());
+                object.store().failureHistory().failures(),
+                object.store().failureHistory().millis());
         List<Integer> types = new ArrayList<>(List.of(CheckpointHeader.TYPE));
         List<byte[]> all = new ArrayList<>(List.of(stamp == null ? header.bytes() : stamp.behind(header)));
         taken.records().forEach((type, bytes) -> {

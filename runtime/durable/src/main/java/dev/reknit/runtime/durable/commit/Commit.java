@@ -2,15 +2,14 @@ package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.Durability;
 import dev.reknit.StateCaptureException;
-import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
 import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.store.RecordWriter;
+import dev.reknit.runtime.store.Store;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The commit path of journaled and atomic calls: writes the unsaved changes of some objects of one store as one redo
  * record.
  *
- * <p>The steps are {@link #encode}, then {@link #append} or {@link #spill}, then {@link #keep}. If one of the first two
+ * <p>The steps are {@link #encode}, then {@link #append} or {@link #spill}, then {@link #appended}. If one of the first two
  * fails, {@link #abandon} leaves the changes for the next commit. The caller holds the locks of all objects throughout,
  * and waits for the fsync after releasing them. A commit that has ended can be used again.
  */
@@ -35,7 +34,7 @@ final class Commit implements RecordWriter {
 
     private static final int SECTION_BYTES = 5 * CommitRecord.NUMBER_BYTES;
 
-    private final DurableStore store;
+    private final Store store;
     private final List<Member> members = new ArrayList<>(2);
     private int flags;
     private byte[] label = NONE;
@@ -43,15 +42,17 @@ final class Commit implements RecordWriter {
     private long position;
 
     private static final class Member {
-        private final DurableObject durable;
+        private final CallJournal journal;
+        private final ObjectLog log;
 
         /** Null unless the commit is in progress. */
         private @Nullable EncodedCheckpoint changes;
 
         private long spilledAt;
 
-        Member(DurableObject durable) {
-            this.durable = durable;
+        Member(CallJournal journal) {
+            this.journal = journal;
+            this.log = journal.object().log();
         }
 
         EncodedCheckpoint changes() {
@@ -59,12 +60,12 @@ final class Commit implements RecordWriter {
         }
     }
 
-    Commit(DurableStore store) {
+    Commit(Store store) {
         this.store = store;
     }
 
-    void add(DurableObject durable) {
-        members.add(new Member(durable));
+    void add(CallJournal journal) {
+        members.add(new Member(journal));
     }
 
     /**
@@ -76,18 +77,18 @@ final class Commit implements RecordWriter {
         for (int i = 0; i < members.size(); i++) {
             Member each = members.get(i);
             each.spilledAt = 0;
-            each.changes = encode(each.durable);
+            each.changes = encode(each.journal);
         }
     }
 
-    private static EncodedCheckpoint encode(DurableObject durable) {
+    private static EncodedCheckpoint encode(CallJournal journal) {
         for (int attempt = 1; ; attempt++) {
             try {
-                return durable.unsaved().takeForLog();
+                return journal.encode();
             } catch (ConcurrentModificationException busy) {
                 if (attempt == ATTEMPTS) {
                     throw new StateCaptureException(
-                            "Cannot save " + durable + ": another thread keeps changing a collection of its state."
+                            "Cannot save " + journal + ": another thread keeps changing a collection of its state."
                                     + " Change it in a @Checkpointed or @Journaled method, or use one of java.util.concurrent",
                             busy);
                 }
@@ -98,7 +99,7 @@ final class Commit implements RecordWriter {
     /** Checks the encoded changes of a call, if {@link Verification} is on. */
     void verify(Object call) {
         if (Verification.isOn()) {
-            members.forEach(each -> CommitVerification.check(call, each.durable, each.changes()));
+            members.forEach(each -> each.journal.verify(call, each.changes()));
         }
     }
 
@@ -123,24 +124,22 @@ final class Commit implements RecordWriter {
         arguments = storedArguments;
         long bytes = (long) SECTION_BYTES + label.length + arguments.length;
         for (int i = 0; i < members.size(); i++) {
-            long unused = members.get(i).durable.log().declared();
+            members.get(i).log.declared();
             bytes += SECTION_BYTES + members.get(i).changes().records().chunkBytes();
         }
-        if (bytes > members.get(0).durable.log().maxRecordBytes()) {
-            List<UnitRecord.Part> unused = spill();
+        if (bytes > members.get(0).log.maxRecordBytes()) {
+            spill();
         }
         try {
-            members.forEach(each -> each.durable.log().beginAppend());
-            position = store.store().append(RecordType.COMMIT, this, Durability.ASYNC);
+            members.forEach(each -> each.log.beginAppend());
+            position = store.append(RecordType.COMMIT, this, Durability.ASYNC);
             for (int i = 0; i < members.size(); i++) {
                 Member each = members.get(i);
-                each.durable
-                        .log()
-                        .committed(position, each.spilledAt, each.changes().base(), label.length > 0, members.size());
+                each.log.committed(position, each.spilledAt, each.changes().base(), label.length > 0, members.size());
             }
             return position;
         } finally {
-            members.forEach(each -> each.durable.log().endAppend());
+            members.forEach(each -> each.log.endAppend());
             arguments = NONE;
         }
     }
@@ -149,8 +148,8 @@ final class Commit implements RecordWriter {
     List<UnitRecord.Part> spill() {
         List<UnitRecord.Part> parts = new ArrayList<>(members.size());
         for (Member each : members) {
-            each.spilledAt = CheckpointAppender.append(each.durable, each.changes(), true);
-            parts.add(new UnitRecord.Part(each.durable.log().number(), each.spilledAt));
+            each.spilledAt = CheckpointAppender.append(each.journal.object(), each.changes(), true);
+            parts.add(new UnitRecord.Part(each.log.number(), each.spilledAt));
         }
         return parts;
     }
@@ -160,7 +159,7 @@ final class Commit implements RecordWriter {
         CommitRecord.putHead(to, flags, System.currentTimeMillis(), label, members.size());
         for (int i = 0; i < members.size(); i++) {
             Member each = members.get(i);
-            ObjectLog log = each.durable.log();
+            ObjectLog log = each.log;
             EncodedCheckpoint changes = each.changes();
             if (each.spilledAt != 0) {
                 CommitRecord.putSection(to, log.number(), 0, each.spilledAt, 0, 0);
@@ -178,16 +177,16 @@ final class Commit implements RecordWriter {
         to.put(arguments);
     }
 
-    /** Notes that the log has the changes. Does not throw, since the commit is decided. */
-    void keep() {
+    /** Notes that the journal has the changes. Does not throw, since the commit is decided. */
+    void appended() {
         for (int i = 0; i < members.size(); i++) {
             Member each = members.get(i);
             EncodedCheckpoint changes = each.changes();
             each.changes = null;
             try {
-                each.durable.unsaved().keep(changes, each.spilledAt != 0 ? each.spilledAt : position);
+                each.journal.appended(changes, each.spilledAt != 0 ? each.spilledAt : position);
             } catch (VirtualMachineError exhausted) {
-                each.durable.unsaved().renewed();
+                each.journal.unsaved().pending().replaced();
             }
         }
     }
@@ -198,15 +197,15 @@ final class Commit implements RecordWriter {
             Member each = members.get(i);
             EncodedCheckpoint changes = each.changes();
             each.changes = null;
-            each.durable.unsaved().keep(changes, changes.base());
+            each.journal.appended(changes, changes.base());
         }
     }
 
-    /** Notes that the log does not have the changes. */
+    /** Notes that the journal does not have the changes. */
     void abandon() {
         for (Member each : members) {
             if (each.changes != null) {
-                each.durable.unsaved().putBack(each.changes);
+                each.journal.unsaved().recordFailed(each.changes);
                 each.changes = null;
             }
         }

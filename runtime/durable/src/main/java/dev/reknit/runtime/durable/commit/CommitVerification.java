@@ -1,10 +1,10 @@
 package dev.reknit.runtime.durable.commit;
 
-import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
+import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.format.LoggedCheckpoints;
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.RecoveryRule;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.pack.PackLeases;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.StateOwner;
@@ -28,29 +28,35 @@ final class CommitVerification {
     /** The thread that writes checkpoints may merge or prune files while they are read. */
     private static final int ATTEMPTS = 5;
 
-    private final DurableObject durable;
+    private final ObjectContext object;
+
+    /** The position up to which the stored records have to reach. */
+    private final long needed;
+
     private final List<Chunk> chunks = new ArrayList<>();
     private long root;
 
     private record Chunk(int type, byte[] bytes) {}
 
-    private CommitVerification(DurableObject durable) {
-        this.durable = durable;
+    private CommitVerification(ObjectContext object, long needed) {
+        this.object = object;
+        this.needed = needed;
     }
 
     /**
-     * Checks an object, unless it logs commands, whose effects are not stored.
+     * Checks an object.
      *
+     * @param baseline the position of the state that its next record builds on
      * @param pending the encoded changes; null if the call commits none
      * @throws AssertionError if recovery would find another state
      * @throws StoreException if the store cannot be read
      */
-    static void check(Object call, DurableObject durable, @Nullable EncodedCheckpoint pending) {
-        Object self = durable.object();
-        if (self == null || durable.effects() == null) {
+    static void check(Object call, ObjectContext object, long baseline, @Nullable EncodedCheckpoint pending) {
+        Object self = object.object();
+        if (self == null) {
             return;
         }
-        CommitVerification stored = new CommitVerification(durable);
+        CommitVerification stored = new CommitVerification(object, baseline);
         try {
             if ((pending != null && pending.base() == 0) || stored.read()) {
                 if (pending != null) {
@@ -62,15 +68,15 @@ final class CommitVerification {
         } catch (StateReadException unreadable) {
             String path = self.getClass().getSimpleName();
             throw Verification.failure(
-                    call, path, "recovery of " + durable + " would fail (" + unreadable.getMessage() + ")", unreadable);
+                    call, path, "recovery of " + object + " would fail (" + unreadable.getMessage() + ")", unreadable);
         }
     }
 
     /** Returns false if the store has failed; appending then decides whether the call goes on without it. */
     private boolean read() {
-        for (int attempt = 1; durable.store().store().failure() == null; attempt++) {
-            try (PackLeases.Lease lease = durable.store().contents().leases().acquire()) {
-                read(durable.store().contents().source(durable.identity(), lease.packs()));
+        for (int attempt = 1; object.store().store().failure() == null; attempt++) {
+            try (PackLeases.Lease lease = object.store().contents().leases().acquire()) {
+                read(object.store().contents().source(object.identity(), lease.packs()));
                 return true;
             } catch (StoreException | StateReadException changing) {
                 if (attempt == ATTEMPTS) {
@@ -84,9 +90,9 @@ final class CommitVerification {
     private void read(ObjectSource source) {
         chunks.clear();
         LoggedCheckpoints log = new LoggedCheckpoints(source.logged(), readBase(source), chunks::clear, this::add);
-        log.read(source, durable.store().store());
+        log.read(source, object.store().store());
         root = log.isAny() ? log.root() : root;
-        long needed = durable.unsaved().baseline().position();
+
         if (log.gap() != 0 || log.position() < needed) {
             throw new StateReadException("its records end at position " + log.position() + " instead of " + needed);
         }
@@ -105,7 +111,7 @@ final class CommitVerification {
     }
 
     private Map<String, @Nullable Object> decode(Object self, List<Object> others) {
-        GraphDecoding decoding = new GraphDecoding(durable.types().with((type, key) -> find(others, type, key)));
+        GraphDecoding decoding = new GraphDecoding(object.types().with((type, key) -> find(others, type, key)));
         chunks.forEach(each -> decoding.record(each.type, each.bytes));
         return decoding.readFields(self, root);
     }

@@ -1,8 +1,7 @@
 package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.runtime.durable.changes.ChangedParts;
-import dev.reknit.runtime.durable.context.ObjectState;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
@@ -14,13 +13,13 @@ import java.util.function.Consumer;
  * stay valid, since later ones may build on them. For the thread of the scope.
  */
 final class Compensation implements Runnable {
-    private final DurableObject durable;
-    private final RedoJournal journal;
+    private final ObjectContext object;
+    private final CallJournal journal;
     private final UndoLog log;
     private final ChangedParts restored = ChangedParts.nothing();
 
-    Compensation(DurableObject durable, RedoJournal journal, UndoLog log, Consumer<ChangedObjects> parts) {
-        this.durable = durable;
+    Compensation(CallJournal journal, UndoLog log, Consumer<ChangedObjects> parts) {
+        this.object = journal.object();
         this.journal = journal;
         this.log = log;
         parts.accept(restored);
@@ -29,12 +28,12 @@ final class Compensation implements Runnable {
     /** Waits for the object's lock only when this thread holds no other, to avoid a deadlock. */
     @Override
     public void run() {
-        if (durable.lock().tryLock()) {
+        if (object.lock().tryLock()) {
             commitAndUnlock();
         } else {
-            Object self = durable.object();
+            Object self = object.object();
             log.afterwards(() -> {
-                durable.lock().lock();
+                object.lock().lock();
                 commitAndUnlock();
                 Reference.reachabilityFence(self);
             });
@@ -43,24 +42,24 @@ final class Compensation implements Runnable {
 
     private void commitAndUnlock() {
         try {
-            if (durable.state() == ObjectState.READY) {
-                durable.unsaved().restored(restored);
+            if (object.isReady()) {
+                journal.unsaved().pending().restored(restored);
                 journal.flush();
-                long position = durable.log().last();
+                long position = object.log().last();
                 log.afterwards(() -> await(position));
             }
         } catch (RuntimeException | VirtualMachineError unsaved) {
-            durable.store().failed(durable, unsaved); // The next commit or checkpoint has the parts.
-            durable.changedOutside();
+            object.store().failed(object, unsaved); // The next commit or checkpoint has the parts.
+            journal.listener().changedOutside();
         } finally {
-            durable.lock().unlock();
+            object.lock().unlock();
         }
     }
 
     /** The changes must not reappear once the caller has seen the failure. */
     private void await(long position) {
         try {
-            durable.store().store().awaitDurable(position);
+            object.store().store().awaitDurable(position);
         } catch (StoreException failed) {
             // The store has reported that, and rejects every call from now on.
         }

@@ -1,8 +1,7 @@
 package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.runtime.GuardedMethod;
-import dev.reknit.runtime.durable.ReadGate;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.Answer;
@@ -15,48 +14,54 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call gives up the lock of its object before its entry is safe, so that the next ones share the sync. Meanwhile others can read what a crash would take
- * back. Calls whose {@linkplain Answer answer} has to be safe wait for that entry. Other reads do not, or each would take a sync while somebody writes: the
- * log tells of the first, and of the first that takes no lock and meets the call itself.
+ * Handles reads of changes that are not durable yet.
+ *
+ * <p>A call releases the object's lock before its record is durable, so that the next calls share the fsync. Meanwhile
+ * other threads can read changes that a crash would lose. A call whose {@linkplain Answer answer} must be durable waits
+ * for that record. Other reads do not, since each would wait for an fsync while the object is being written. Instead,
+ * the first such read is reported, and so is the first read without the lock that overlaps a call.
  */
 public final class EarlyReads {
-    private final DurableObject durable;
+    private final ObjectContext object;
     private final Store store;
     private final Runnable await = this::await;
 
     /** The position of the last record that its caller waits for; 0 if there was none. Written with the lock held. */
     private final AtomicLong awaited = new AtomicLong();
 
-    /** Whether who holds the lock has appended that record. */
+    /** Whether the holder of the lock has appended that record. */
     private boolean holderAwaits;
 
     private boolean holderChanged;
 
-    /** Not volatile: the store tells once, however many ask it to. */
-    private boolean told;
+    /** Not volatile, since the store drops repeated reports. */
+    private boolean reported;
 
-    private boolean toldOfOverlap;
+    private boolean reportedOverlap;
 
-    /** Whether who holds the lock is in a journaled call that is to wait for its record. Readers look without the lock, and may miss a short one. */
+    /**
+     * Whether the holder of the lock is in a journaled call that will wait for its record. Readers check this without
+     * the lock, and may miss a short call.
+     */
     private boolean inAwaitedCall;
 
-    public EarlyReads(DurableObject durable, Store store) {
-        this.durable = durable;
-        this.store = store;
+    EarlyReads(ObjectContext object) {
+        this.object = object;
+        this.store = object.store().store();
     }
 
-    /** Who holds the lock begins a journaled call that is to wait for its record. */
+    /** Notes that the holder of the lock begins a journaled call that will wait for its record. */
     public void beginsAwaited() {
         inAwaitedCall = true;
     }
 
-    /** Who holds the lock has appended a record, and will wait for it without the lock. */
+    /** Notes that the holder of the lock has appended a record, and will wait for it after unlocking. */
     public void willAwait(long position) {
         awaited.setRelease(position);
         holderAwaits = true;
     }
 
-    /** Who holds the lock has changed the object. */
+    /** Notes that the holder of the lock has changed the object. */
     public void changed() {
         holderChanged = true;
     }
@@ -69,29 +74,29 @@ public final class EarlyReads {
         inAwaitedCall = false;
         if (asks && answer == Answer.SAFE && isAhead()) {
             UndoLog.afterScopes(await);
-        } else if (asks && !told && isAhead()) {
-            UndoLog.afterScopes(() -> tell(site));
+        } else if (asks && !reported && isAhead()) {
+            UndoLog.afterScopes(() -> reportEarlyRead(site));
         }
     }
 
-    /** A method that takes no lock is about to read an object. */
-    public static void reading(Object self) {
+    /** Notes that a method is about to read an object without its lock; {@code gate} is the class that calls this. */
+    public static void reading(Object self, Class<?> gate) {
         InstanceLock lock = InstanceLock.of(self);
-        if (lock.listener() instanceof DurableObject durable) {
-            EarlyReads reads = durable.earlyReads();
+        if (lock.listener() instanceof CommitTarget target) {
+            EarlyReads reads = target.calls().earlyReads();
             if (!lock.isLocked()) {
-                if (!reads.told && reads.isAhead()) {
-                    reads.tell(reader());
+                if (!reads.reported && reads.isAhead()) {
+                    reads.reportEarlyRead(reader(gate));
                 }
-            } else if (!reads.toldOfOverlap
+            } else if (!reads.reportedOverlap
                     && !lock.isHeldByCurrentThread()
                     && (reads.inAwaitedCall || lock.isHeldByUnit() || reads.isAhead())) {
-                reads.tellOfOverlap(reader());
+                reads.reportOverlap(reader(gate));
             }
         }
     }
 
-    /** A store that has ended has told so itself, and its objects may still be read. */
+    /** Returns false after the store has failed: that was reported, and its objects may still be read. */
     private boolean isAhead() {
         long position = awaited.getAcquire();
         return position != 0 && position > store.durable() && store.failure() == null;
@@ -102,33 +107,34 @@ public final class EarlyReads {
         try {
             store.awaitDurable(position);
         } catch (StoreException unsafe) {
-            boolean unused = awaited.compareAndSet(position, 0); // Its caller is told; nobody else waits in vain.
+            boolean unused =
+                    awaited.compareAndSet(position, 0); // The writer gets the failure; later readers need not wait.
         }
     }
 
-    private void tell(@Nullable Site reader) {
-        told = true;
+    private void reportEarlyRead(@Nullable Site reader) {
+        reported = true;
         report(StoreCode.READ_BEFORE_DURABLE, reader);
     }
 
-    /** Nobody can tell whether the reader is a part of the call, as in a parallel stream. */
-    private void tellOfOverlap(@Nullable Site reader) {
-        toldOfOverlap = true;
+    /** The reader may also be a part of the call, as in a parallel stream; that cannot be detected. */
+    private void reportOverlap(@Nullable Site reader) {
+        reportedOverlap = true;
         report(StoreCode.READ_UNCOMMITTED, reader);
     }
 
-    /** Once for all objects of a name. */
+    /** Reports once for all objects of a name. */
     private void report(StoreCode code, @Nullable Site reader) {
-        if (durable.store().isFirst(List.of(durable.identity().name(), code))) {
-            durable.store().report(code, reader == null ? "unknown" : reader, durable);
+        if (object.store().isFirst(List.of(object.identity().name(), code))) {
+            object.store().report(code, reader == null ? "unknown" : reader, object);
         }
     }
 
-    /** The method that has called its gate. */
-    private static @Nullable Site reader() {
+    /** Returns the method that has called the gate. */
+    private static @Nullable Site reader(Class<?> gate) {
         return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-                .walk(frames -> frames.filter(each -> each.getDeclaringClass() != EarlyReads.class
-                                && each.getDeclaringClass() != ReadGate.class)
+                .walk(frames -> frames.filter(each ->
+                                each.getDeclaringClass() != EarlyReads.class && each.getDeclaringClass() != gate)
                         .findFirst())
                 .map(each -> new Site(
                         each.getDeclaringClass(), each.getMethodName().replace(GuardedMethod.BODY_PREFIX, "") + "()"))

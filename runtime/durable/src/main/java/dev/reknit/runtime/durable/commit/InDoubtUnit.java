@@ -6,9 +6,9 @@ import dev.reknit.runtime.atomic.Decider;
 import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
-import dev.reknit.runtime.durable.Delivery;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateImage;
 import dev.reknit.runtime.event.AtomicEvent;
@@ -38,7 +38,11 @@ public final class InDoubtUnit {
 
     /** Keeps an object reachable, so that nobody constructs it again from the undecided log. */
     private record Suspended(
-            DurableObject durable, Object self, @Nullable StateImage committed) {}
+            CommitTarget target, Object self, @Nullable StateImage committed) {
+        ObjectContext context() {
+            return target.calls().object();
+        }
+    }
 
     private InDoubtUnit(AtomicUnit unit, Participant decides) {
         this.unit = unit;
@@ -53,16 +57,16 @@ public final class InDoubtUnit {
             return false;
         }
         String why = "it is not known whether " + unit + " has committed. Try again when its database is back";
-        created.objects.forEach(each -> each.durable.setInDoubt(why));
+        created.objects.forEach(each -> each.context().setInDoubt(why));
         created.stores.forEach(StoreParticipant::abandon);
         created.askLater();
         return decides instanceof OuterTransaction;
     }
 
     /** Throws for an object in doubt: the next one with its key would miss the outcome. */
-    public static void checkReleasable(DurableObject durable) {
-        if (durable.state() == ObjectState.IN_DOUBT) {
-            throw new StoreException(durable + " cannot be released: " + durable.ending() + ".", null);
+    public static void checkReleasable(ObjectContext object) {
+        if (object.state() == ObjectState.IN_DOUBT) {
+            throw new StoreException(object + " cannot be released: " + object.ending() + ".", null);
         }
     }
 
@@ -75,14 +79,15 @@ public final class InDoubtUnit {
         if (!(prepared instanceof StoreParticipant store)) {
             return false;
         }
-        for (DurableObject each : store.objects()) {
+        for (CommitTarget target : store.objects()) {
+            ObjectContext each = target.calls().object();
             Object self = each.object();
-            if (self == null || each.replicas() != null) {
+            if (self == null || each.hasReplicas()) {
                 return false;
             }
             try {
                 StateImage image = decides instanceof OuterTransaction ? StateImage.of(self, each.types()) : null;
-                objects.add(new Suspended(each, self, image));
+                objects.add(new Suspended(target, self, image));
             } catch (RuntimeException | OutOfMemoryError noImage) {
                 return false;
             }
@@ -107,7 +112,7 @@ public final class InDoubtUnit {
                 askLater();
                 return;
             }
-            stores.forEach(each -> each.tell(isKept ? Kind.FINISHED : Kind.DROPPED));
+            stores.forEach(each -> each.appendOutcome(isKept ? Kind.FINISHED : Kind.DROPPED));
             objects.forEach(each -> resume(each, isKept));
             stores.forEach(each ->
                     environment.publish(new AtomicEvent.Settled(each.name(), unit.toString(), decides.name(), isKept)));
@@ -127,25 +132,26 @@ public final class InDoubtUnit {
         return database == null || database.isKept(unit.id());
     }
 
-    private void resume(Suspended object, boolean isKept) {
-        DurableObject durable = object.durable;
-        durable.lock().lock();
+    private void resume(Suspended suspended, boolean isKept) {
+        ObjectContext object = suspended.context();
+        object.lock().lock();
         try {
-            durable.setInDoubt(null);
-            durable.origin().resolved();
-            if (isKept && durable.state() == ObjectState.READY) {
-                durable.unsaved().renewed();
-                if (object.committed != null) {
-                    object.committed.fill(object.self);
-                    Settling.recovered(object.self);
+            object.setInDoubt(null);
+            suspended.target.resolved();
+            if (isKept && object.isReady()) {
+                suspended.target.calls().unsaved().pending().replaced();
+                if (suspended.committed != null) {
+                    suspended.committed.fill(suspended.self);
+                    Settling.recovered(suspended.self);
                 }
-                durable.changedByUnit();
+                suspended.target.changedByUnit();
             }
-            Delivery.of(durable).forEach(Delivery::begin);
+            object.extensions().forEach(ObjectExtension::resumed);
         } catch (RuntimeException | Error failure) {
-            durable.doubt("the outcome of " + unit + " could not be applied: " + failure + ". Restart the application");
+            object.fenceAndClose(
+                    "the outcome of " + unit + " could not be applied: " + failure + ". Restart the application");
         } finally {
-            durable.lock().unlock();
+            object.lock().unlock();
         }
     }
 }

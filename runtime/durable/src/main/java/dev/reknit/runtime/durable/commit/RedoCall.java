@@ -1,13 +1,14 @@
 package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.StateCaptureException;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.CallEncoding;
 import dev.reknit.runtime.encoding.ClassTable;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.journal.JournalGate;
 import dev.reknit.runtime.journal.JournaledMethod;
 import dev.reknit.runtime.journal.StoredArguments;
+import dev.reknit.runtime.state.RedoListener;
 import dev.reknit.runtime.state.Scope;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Objects;
@@ -16,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One journaled call that logs effects. It belongs to one scope, and so to one thread. */
 final class RedoCall extends JournalGate.JournaledCall {
-    private final DurableObject durable;
-    private final RedoJournal journal;
+    private final ObjectContext object;
+    private final ReferredObjects referred;
+    private final RedoListener journal;
     private final UndoLog log;
     private @Nullable JournaledMethod method;
     private boolean waits;
@@ -30,9 +32,10 @@ final class RedoCall extends JournalGate.JournaledCall {
     /** The position to wait for; 0 if the call has not committed. */
     private long position;
 
-    RedoCall(DurableObject durable, RedoJournal journal, Scope scope, UndoLog log) {
+    RedoCall(ObjectContext object, ReferredObjects referred, RedoListener journal, Scope scope, UndoLog log) {
         super(scope);
-        this.durable = durable;
+        this.object = object;
+        this.referred = referred;
         this.journal = journal;
         this.log = log;
     }
@@ -57,7 +60,7 @@ final class RedoCall extends JournalGate.JournaledCall {
             return null;
         }
         ClassTable classes = new ClassTable();
-        classes.allow(durable.types());
+        classes.allow(object.types());
         CallEncoding values = new CallEncoding(classes);
         encoding = () -> StoredArguments.encode(method(), classes, values);
         return values.begin(method());
@@ -66,10 +69,10 @@ final class RedoCall extends JournalGate.JournaledCall {
     @Override
     public void written() {
         arguments = Objects.requireNonNull(encoding).get();
-        int limit = durable.log().maxRecordBytes() / 2;
+        int limit = object.log().maxRecordBytes() / 2;
         if (arguments.length > limit) {
             throw new StateCaptureException(
-                    "The arguments of " + method + " on " + durable + " take " + arguments.length
+                    "The arguments of " + method + " on " + object + " take " + arguments.length
                             + " bytes in the journal; allowed: up to " + limit
                             + ". Remove arguments = true from @Journaled, or raise reknit.store.<name>.segmentBytes",
                     null);
@@ -87,7 +90,7 @@ final class RedoCall extends JournalGate.JournaledCall {
     @Override
     public void failed(Throwable failure) {
         log.endRedo();
-        durable.forgetReferred();
+        referred.forget();
         end();
         super.failed(failure);
     }
@@ -97,16 +100,16 @@ final class RedoCall extends JournalGate.JournaledCall {
         JournaledMethod called = method();
         log.endRedo();
         try {
-            durable.lock().returned(result);
+            object.lock().returned(result);
             scope().commit(result, journal);
         } finally {
             end();
         }
         long awaited = position;
         if (awaited != 0 && waits) {
-            durable.log().awaitCall(awaited, called);
+            object.log().awaitCall(awaited, called);
         } else if (awaited != 0) {
-            awaitLater(() -> durable.log().awaitCall(awaited, called));
+            awaitLater(() -> object.log().awaitCall(awaited, called));
         }
     }
 

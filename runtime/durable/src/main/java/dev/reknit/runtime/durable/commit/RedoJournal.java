@@ -1,12 +1,15 @@
 package dev.reknit.runtime.durable.commit;
 
-import dev.reknit.StateCaptureException;
+import dev.reknit.runtime.durable.changes.CallChanges;
+import dev.reknit.runtime.durable.changes.ChangeListener;
+import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
-import dev.reknit.runtime.durable.lifecycle.CallJournal;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.EffectLogging;
 import dev.reknit.runtime.journal.JournaledMethod;
+import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.Scope;
 import dev.reknit.runtime.state.UndoLog;
@@ -16,14 +19,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs the effects on one durable object. Guarded by the object's lock, except for {@link #compensate}.
+ * Journals the effects of calls on one durable object. Guarded by the object's lock, except for {@link #compensate}.
  *
  * <p>The redo records of an object form a chain without gaps: each applies to the state as of the previous one. No
  * record is ever voided, and a checkpoint file has the state as of one of them. So recovery can start at any retained
  * file, and reaches the same state.
  */
-public final class RedoJournal implements EffectLogging, CallJournal {
-    private final DurableObject durable;
+public final class RedoJournal extends CallJournal implements EffectLogging {
+    private final ObjectLog records;
     private final Commit commit;
 
     /** The running call, or the last one, which its thread can use again. */
@@ -32,24 +35,42 @@ public final class RedoJournal implements EffectLogging, CallJournal {
     private boolean lastCallChanged;
     private long calls;
 
-    public RedoJournal(DurableObject durable) {
-        this.durable = durable;
-        this.commit = new Commit(durable.store());
-        commit.add(durable);
+    public RedoJournal(ObjectContext object, ChangeListener listener) {
+        super(object, listener);
+        this.records = object.log();
+        this.commit = new Commit(object.store().store());
+        commit.add(this);
     }
 
     @Override
+    public boolean replaysCalls() {
+        return false;
+    }
+
+    @Override
+    public long count() {
+        return calls;
+    }
+
+    @Override
+    public EffectLogging effects() {
+        return this;
+    }
+
+    // ---- calls
+
+    @Override
     public RedoCall open(JournaledMethod method, Scope scope, UndoLog log, boolean waits) {
-        durable.log().checkOpen(method);
-        durable.log().checkWritable(method);
+        records.checkOpen(method);
+        records.checkWritable(method);
         RedoCall call = current;
         if (call == null || !call.isOf(scope)) {
-            call = new RedoCall(durable, this, scope, log);
+            call = new RedoCall(object(), referred(), this, scope, log);
             current = call;
         }
         call.begin(method, waits);
         if (method.isAwaitedByReaders()) {
-            durable.beginsAwaited();
+            earlyReads().beginsAwaited();
         }
         log.beginRedo(this);
         return call;
@@ -59,24 +80,24 @@ public final class RedoJournal implements EffectLogging, CallJournal {
     public void commit(UndoLog log, int from) {
         RedoCall call = Objects.requireNonNull(current);
         JournaledMethod method = call.method();
-        durable.unsaved().collect(log, from);
+        unsaved().collect(log, from);
         try {
             lastCallChanged = write(0, method.label(), call.storedArguments(), true);
         } catch (StoreException unwritten) {
-            throw durable.log().notMade(method, unwritten);
+            throw records.notMade(method, unwritten);
         } catch (VirtualMachineError exhausted) {
-            durable.unsaved().renewed(); // The call is rolled back, but the log may have its record.
+            unsaved().pending().replaced(); // The call is rolled back, but the journal may have its record.
             throw exhausted;
         }
         if (lastCallChanged) {
-            durable.unsaved().changedByCall(false);
+            unsaved().pending().markFileStale();
         }
         calls++;
         // A call without changes waits for the earlier ones, since its result may depend on them.
-        long position = durable.log().last();
+        long position = records.last();
         call.committed(position);
         if (method.isAwaitedByReaders()) {
-            durable.willAwait(position);
+            earlyReads().willAwait(position);
         }
     }
 
@@ -85,59 +106,34 @@ public final class RedoJournal implements EffectLogging, CallJournal {
         if (log.isCommitted()) {
             return lastCallChanged;
         }
-        boolean any = durable.unsaved().calls().readOutermost(log, from, false);
+        boolean any = unsaved().calls().readOutermost(CallChanges.Source.ORDINARY, log, from);
         if (any) {
-            durable.unsaved().changedByCall(true);
+            unsaved().pending().markUnlogged();
         }
         return any;
     }
 
-    /** Commits the whole state after a replay, so that the commands never run again. */
-    public void supersedeCommands() {
-        durable.unsaved().renewed();
-        try {
-            flush();
-            durable.store().store().awaitDurable(durable.log().last());
-        } catch (StateCaptureException unsaveable) {
-            durable.store()
-                    .failed(
-                            durable,
-                            unsaveable); // The commands stay in the log, and journaled calls fail with this reason.
-        }
+    /** Only a call gets here that has thrown, and whose changes {@code skipOn} keeps. */
+    @Override
+    public void innerCallEnded(UndoLog log, int from, boolean settled) {
+        unsaved().calls().readSoFar(to -> log.changedSince(from, to));
     }
 
     @Override
-    public long count() {
-        return calls;
+    public Runnable compensate(UndoLog log, Consumer<ChangedObjects> restored) {
+        return new Compensation(this, log, restored);
     }
+
+    // ---- records
 
     @Override
     public void flush() {
-        boolean unused = write(0, Commit.NONE, Commit.NONE, false);
+        write(0, Commit.NONE, Commit.NONE, false);
     }
 
     @Override
     public void save() {
-        boolean unused = write(0, Commit.NONE, Commit.NONE, true);
-    }
-
-    /** Returns whether the log has to have all that the next checkpoint file has, so that it can replace that file. */
-    public boolean backsFiles() {
-        return durable.log().number() != 0
-                || (!durable.type().methods().isEmpty() && durable.store().hasAnythingOf(durable));
-    }
-
-    /** Commits all changes before a checkpoint file is encoded; returns the position of that file. */
-    public long flushForFile() {
-        boolean unused = write(0, Commit.NONE, Commit.NONE, true);
-        StoredCheckpoint previous = durable.base();
-        long head = durable.unsaved().baseline().position();
-        if (head != durable.log().last()
-                || (previous != null && previous.position() >= head)
-                || durable.store().store().isArchived()) {
-            unused = write(CommitRecord.BEFORE_FILE, Commit.NONE, Commit.NONE, true);
-        }
-        return durable.log().last();
+        write(0, Commit.NONE, Commit.NONE, true);
     }
 
     /** Returns false if there was no need for a record. */
@@ -152,25 +148,84 @@ public final class RedoJournal implements EffectLogging, CallJournal {
                 return false;
             }
             if (savesReferred) {
-                durable.saveReferred();
+                referred().save(true);
             }
-            long unused = commit.append(flags, label, arguments);
+            commit.append(flags, label, arguments);
         } catch (Throwable failure) {
             commit.abandon();
             throw failure;
         }
-        commit.keep();
-        durable.unsaved().shared().saved();
+        commit.appended();
+        Takeovers.reportShared(unsaved());
         return true;
     }
 
     @Override
-    public Runnable compensate(UndoLog log, Consumer<ChangedObjects> restored) {
-        return new Compensation(durable, this, log, restored);
+    public EncodedCheckpoint encode() {
+        if (unsaved().baseline().hasWrittenFile() && backsFiles()) {
+            unsaved().adoptWrittenFile();
+        }
+        return super.encode();
     }
 
     @Override
-    public String toString() {
-        return durable.toString();
+    void verify(Object call, @Nullable EncodedCheckpoint pending) {
+        CommitVerification.check(call, object(), unsaved().baseline().position(), pending);
+    }
+
+    @Override
+    public void appended(EncodedCheckpoint record, long position) {
+        try {
+            unsaved().watchList().addNewParts(record);
+        } finally {
+            super.appended(record, position);
+        }
+    }
+
+    // ---- checkpoint files
+
+    @Override
+    public void resume(GraphDecoding decoding, @Nullable StoredCheckpoint file, long position, boolean inJournal) {
+        decoding.resumeEdits(unsaved().table());
+        super.resume(decoding, file, position, inJournal);
+        if (inJournal) {
+            unsaved().pending().markFileStale();
+        }
+    }
+
+    @Override
+    public boolean backsFiles() {
+        ObjectContext object = object();
+        return records.number() != 0
+                || (!object.type().methods().isEmpty() && object.store().hasAnythingOf(object.identity()));
+    }
+
+    @Override
+    public long commitBeforeFile() {
+        save();
+        StoredCheckpoint previous = newestFile();
+        long head = unsaved().baseline().position();
+        if (head != records.last()
+                || (previous != null && previous.position() >= head)
+                || object().store().store().isArchived()) {
+            write(CommitRecord.BEFORE_FILE, Commit.NONE, Commit.NONE, true);
+        }
+        return records.last();
+    }
+
+    @Override
+    public boolean needsFile() {
+        return unsaved().volume().needsCheckpoint(object().store().isOfOneObject());
+    }
+
+    @Override
+    public boolean allowsPacking() {
+        return true;
+    }
+
+    /** The live object writes large changes at less cost than compaction merges them. */
+    @Override
+    public boolean isCostlyToCompact() {
+        return unsaved().volume().isLarge() && !listener().isPacked();
     }
 }

@@ -1,7 +1,8 @@
 package dev.reknit.runtime.durable.commit;
 
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.StoreContext;
+import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -11,51 +12,53 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable objects that one refers to in what it is about to save, and of which their stores have nothing yet. They are saved before it: from the key
- * alone, recovery would make them without what their constructors were given. Safe for use by several threads.
+ * The durable objects that an encoding refers to, and that were never saved. They are saved before it: from the key
+ * alone, recovery would construct them without their constructors' arguments. Thread-safe.
  */
 public final class ReferredObjects {
-    private final DurableObject from;
+    private final ObjectContext from;
 
-    /** With the objects themselves, which nobody else may refer to meanwhile. Null for none; each call asks for it. */
-    private volatile @Nullable Map<DurableObject, Object> unsaved;
+    /** With the objects themselves, to keep them reachable. Null for none, which every call checks. */
+    private volatile @Nullable Map<CallJournal, Object> unsaved;
 
-    public ReferredObjects(DurableObject from) {
+    ReferredObjects(ObjectContext from) {
         this.from = from;
     }
 
-    /** A reference to a durable object is written. */
+    /** Notes that a reference to a durable object is being encoded. */
     public void add(Object object) {
-        DurableObject durable = DurableObject.of(object);
-        if (durable != null && durable != from && durable.isOnlyConstructed()) {
-            add(durable, object);
+        if (JournalOwner.of(object) instanceof CommitTarget target
+                && target.calls().object() != from
+                && target.calls().isOnlyConstructed()) {
+            add(target.calls(), object);
         }
     }
 
-    private synchronized void add(DurableObject durable, Object object) {
-        Map<DurableObject, Object> all = unsaved == null ? new LinkedHashMap<>() : unsaved;
-        all.put(durable, object);
+    private synchronized void add(CallJournal journal, Object object) {
+        Map<CallJournal, Object> all = unsaved == null ? new LinkedHashMap<>() : unsaved;
+        all.put(journal, object);
         unsaved = all;
     }
 
-    /** What was written is not saved after all. */
+    /** Notes that the encoding is not saved after all. */
     public void forget() {
         if (unsaved != null) {
-            Map<DurableObject, Object> unused = take();
+            take();
         }
     }
 
-    private synchronized Map<DurableObject, Object> take() {
-        Map<DurableObject, Object> all = unsaved;
+    private synchronized Map<CallJournal, Object> take() {
+        Map<CallJournal, Object> all = unsaved;
         unsaved = null;
         return all == null ? Map.of() : all;
     }
 
     /**
-     * Saves them, and those that they refer to in turn.
+     * Saves the objects, and those that they refer to in turn.
      *
-     * @param inOrder whether what refers to them goes into the log next, so that it cannot be safe before what is there already
-     * @throws dev.reknit.runtime.store.StoreException if a log cannot be written
+     * @param inOrder whether the encoding is appended to the journal next. It cannot become durable before earlier
+     *     records, so those of the same store are not awaited
+     * @throws dev.reknit.runtime.store.StoreException if a journal cannot be written
      */
     public void save(boolean inOrder) {
         if (unsaved != null) {
@@ -63,14 +66,14 @@ public final class ReferredObjects {
         }
     }
 
-    private static void save(Map<DurableObject, Object> first, @Nullable DurableStore notAwaited) {
-        Map<DurableStore, Long> positions = new HashMap<>();
-        Map<DurableObject, Object> inCalls = new LinkedHashMap<>();
-        Deque<Map.Entry<DurableObject, Object>> ahead = new ArrayDeque<>(first.entrySet());
+    private static void save(Map<CallJournal, Object> first, @Nullable StoreContext notAwaited) {
+        Map<StoreContext, Long> positions = new HashMap<>();
+        Map<CallJournal, Object> inCalls = new LinkedHashMap<>();
+        Deque<Map.Entry<CallJournal, Object>> ahead = new ArrayDeque<>(first.entrySet());
         for (var next = ahead.poll(); next != null; next = ahead.poll()) {
-            DurableObject each = next.getKey();
-            if (each.saveConstructed()) {
-                positions.merge(each.store(), each.log().last(), Math::max);
+            CallJournal each = next.getKey();
+            if (each.trySaveConstructed()) {
+                positions.merge(each.object().store(), each.object().log().last(), Math::max);
                 ahead.addAll(each.referred().take().entrySet());
             } else {
                 inCalls.put(each, next.getValue());
@@ -87,11 +90,11 @@ public final class ReferredObjects {
         }
     }
 
-    /** If the call is of this thread, before that returns; else as whatever is changed outside of calls. */
-    private static void saveLater(Map<DurableObject, Object> inCalls) {
+    /** Saves objects with a running call before this thread's outermost call returns; without one, as an outside write. */
+    private static void saveLater(Map<CallJournal, Object> inCalls) {
         UndoLog log = UndoLog.current();
         if (log == null) {
-            inCalls.forEach((durable, object) -> durable.unsaved().written(object));
+            inCalls.forEach((journal, object) -> journal.unsaved().written(object));
         } else {
             log.afterwards(() -> save(inCalls, null));
         }

@@ -4,7 +4,7 @@ import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.Decider;
 import dev.reknit.runtime.atomic.Deciders;
-import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.event.AtomicEvent;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.RecordType;
@@ -20,8 +20,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The atomic units of a store that others take part in. When the store is opened, it asks those who decide what became of the units that it has only prepared.
- * Its own decisions stay in the log for as long as others may ask. Safe for use by several threads.
+ * Maintains the atomic units of a store that have other participants. When the store is opened, it asks the deciders
+ * for the outcome of the units that it has only prepared. Its own decisions stay in the journal for as long as others
+ * may ask. Thread-safe.
  */
 public final class SharedUnits {
     private final String name;
@@ -29,7 +30,7 @@ public final class SharedUnits {
     private final UnitIndex index;
     private final LogIndex log;
 
-    /** Held, since the registry does not; null if nothing was in doubt. */
+    /** Keeps the meters reachable, which the registry does not; null if nothing was in doubt. */
     @SuppressWarnings("unused")
     private @Nullable RecoveredMeters meters;
 
@@ -41,12 +42,12 @@ public final class SharedUnits {
     }
 
     /**
-     * Ends all doubts.
+     * Resolves all units that are in doubt.
      *
      * @param others opens a store by its name
-     * @throws dev.reknit.runtime.store.StoreException if one that has to be asked cannot be opened
+     * @throws dev.reknit.runtime.store.StoreException if a deciding store cannot be opened
      */
-    public void settle(Function<String, DurableStore> others) {
+    public void settle(Function<String, StoreContext> others) {
         Deciders deciders = Deciders.of(Environment.current());
         if (!index.inDoubt().isEmpty()) {
             settle(others, deciders);
@@ -61,11 +62,11 @@ public final class SharedUnits {
                 outside.forget(units);
             }
         } catch (StoreException notThere) {
-            // What it keeps of them does no harm.
+            // The decider keeps the outcomes, which does no harm.
         }
     }
 
-    private void settle(Function<String, DurableStore> others, Deciders deciders) {
+    private void settle(Function<String, StoreContext> others, Deciders deciders) {
         RecoveredMeters counted = new RecoveredMeters(Environment.current().metrics(), name);
         meters = counted;
         for (UnitRecord each : index.inDoubt()) {
@@ -86,11 +87,12 @@ public final class SharedUnits {
     }
 
     /**
-     * Writes the decisions again that others may ask for, and stand before a position where the log is about to be cut off.
+     * Appends again the decisions before a position that others may still ask for, because the journal is about to be
+     * pruned there.
      *
      * @param others finds an open store by its name; null if it is not open
      */
-    public void carry(long before, Function<String, @Nullable DurableStore> others) {
+    public void carry(long before, Function<String, @Nullable StoreContext> others) {
         long last = 0;
         for (UnitIndex.Decided each : index.decidedBefore(before)) {
             UnitRecord record = each.record();
@@ -107,7 +109,7 @@ public final class SharedUnits {
         }
     }
 
-    private static boolean knows(@Nullable DurableStore other, UnitRecord record) {
+    private static boolean knows(@Nullable StoreContext other, UnitRecord record) {
         return other != null
                 && other.index().units().isSettled(record.id(), other.store().durable());
     }

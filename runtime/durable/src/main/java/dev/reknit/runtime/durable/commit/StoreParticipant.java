@@ -6,8 +6,7 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.LogParticipant;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.journal.RecordType;
@@ -26,28 +25,27 @@ import org.jspecify.annotations.Nullable;
  * locks of the objects.
  */
 final class StoreParticipant implements LogParticipant {
-    private final DurableStore store;
-    private final List<DurableObject> objects = new ArrayList<>(2);
+    private final StoreContext store;
+    private final List<CommitTarget> objects = new ArrayList<>(2);
     private final Commit commit;
 
-    /** What was written of the unit; null for nothing. */
+    /** The last record of the unit; null if there is none. */
     private @Nullable UnitRecord written;
 
-    /** Where that is. */
+    /** The position of that record. */
     private long position;
 
     /** Whether the deciding transaction commits its records. */
     private boolean isCarried;
 
-    StoreParticipant(DurableStore store) {
+    StoreParticipant(StoreContext store) {
         this.store = store;
-        this.commit = new Commit(store);
+        this.commit = new Commit(store.store());
     }
 
-    /** Adds an object that was changed. */
-    void add(DurableObject durable) {
-        objects.add(durable);
-        commit.add(durable);
+    void add(CommitTarget target) {
+        objects.add(target);
+        commit.add(target.calls());
     }
 
     @Override
@@ -55,8 +53,10 @@ final class StoreParticipant implements LogParticipant {
         return store.toString();
     }
 
-    /** If a process goes down, the objects that another one takes over from it could not ask those that stay behind. */
-    private void checkShared(AtomicUnit unit) {
+    /**
+     * If a process fails, the objects that another one takes over could not ask the other participants for the outcome.
+     */
+    private void checkNotShared(AtomicUnit unit) {
         if (store.isOfOneObject()) {
             throw new RefusedCallException(unit + " was rolled back: it has changed " + store
                     + ", whose store several processes share, together with other objects. Change it in a separate"
@@ -67,7 +67,7 @@ final class StoreParticipant implements LogParticipant {
     @Override
     public void prepare(AtomicUnit unit, Participant decides) {
         if (!(decides instanceof OuterTransaction)) {
-            checkShared(unit);
+            checkNotShared(unit);
         }
         write(unit, Kind.PREPARED, List.of(decides.name()));
     }
@@ -107,22 +107,22 @@ final class StoreParticipant implements LogParticipant {
     @Override
     public void decide(AtomicUnit unit, List<Participant> prepared) {
         if (!prepared.isEmpty()) {
-            checkShared(unit);
+            checkNotShared(unit);
         }
         List<String> others = new ArrayList<>(prepared.size());
         prepared.forEach(each -> others.add(each.name()));
         write(unit, Kind.DECIDED, others);
-        keep();
-        objects.forEach(each -> each.willAwait(position));
+        committed();
+        objects.forEach(each -> each.calls().earlyReads().willAwait(position));
     }
 
     private void write(AtomicUnit unit, Kind kind, List<String> stores) {
         commit.encode();
-        objects.forEach(each -> checkShared(unit, each));
+        objects.forEach(each -> checkSharedParts(unit, each.calls()));
         try {
             store.store().checkAvailable();
             commit.verify(unit);
-            objects.forEach(DurableObject::saveReferred);
+            objects.forEach(each -> each.calls().referred().save(true));
             if (stores.isEmpty()) {
                 position = commit.append(0, CommitRecord.labelOf(unit.toString()), Commit.NONE);
             } else {
@@ -134,11 +134,14 @@ final class StoreParticipant implements LogParticipant {
         }
     }
 
-    /** What the unit has put into two objects. Whether another one has given away what comes into this one is looked at when that is changed. */
-    private static void checkShared(AtomicUnit unit, DurableObject durable) {
-        durable.unsaved().shared().forEachTaken((part, other) -> {
-            if (other.durable().lock().isHeldByCurrentThread() && other.isNew(part)) {
-                throw UnitChanges.shared(unit, part, other.durable(), durable);
+    /**
+     * Rejects a part that the unit has put into two objects. If the other object had it before, that is checked when
+     * the part changes.
+     */
+    private static void checkSharedParts(AtomicUnit unit, CallJournal journal) {
+        Takeovers.forEach(journal.unsaved(), (part, other) -> {
+            if (other.object().lock().isHeldByCurrentThread() && other.isNew(part)) {
+                throw UnitChanges.shared(unit, part, other.object(), journal.object());
             }
         });
     }
@@ -153,9 +156,9 @@ final class StoreParticipant implements LogParticipant {
         return ObjectLog.withContext(unit + " had no effect, since it cannot be written to the journal: ", why);
     }
 
-    private void keep() {
-        commit.keep();
-        objects.forEach(DurableObject::changedByUnit);
+    private void committed() {
+        commit.appended();
+        objects.forEach(CommitTarget::changedByUnit);
     }
 
     @Override
@@ -169,8 +172,8 @@ final class StoreParticipant implements LogParticipant {
 
     @Override
     public void finish(AtomicUnit unit) {
-        tell(Kind.FINISHED);
-        keep();
+        appendOutcome(Kind.FINISHED);
+        committed();
     }
 
     @Override
@@ -180,14 +183,17 @@ final class StoreParticipant implements LogParticipant {
                 && position <= store.store().durable();
     }
 
-    /** Without that, the store that decides is asked when this one is opened. The outcome stands, even if a lock was lost since. */
-    void tell(Kind kind) {
+    /**
+     * Without this record, the deciding store is asked when this one is opened. The outcome stands, even if a lock was
+     * lost since.
+     */
+    void appendOutcome(Kind kind) {
         if (written != null) {
             UnitRecord outcome = written.as(kind);
             try {
                 Lease.without(() -> append(outcome));
             } catch (StoreException ended) {
-                // The store has told so itself.
+                // The store has reported that.
             }
         }
     }
@@ -196,16 +202,18 @@ final class StoreParticipant implements LogParticipant {
     public void takeBack(AtomicUnit unit) {
         commit.abandon();
         if (written != null && written.kind() == Kind.PREPARED) {
-            tell(Kind.DROPPED);
+            appendOutcome(Kind.DROPPED);
         }
     }
 
     @Override
     public void doubt(AtomicUnit unit) {
-        for (DurableObject each : objects) {
-            each.doubt("it is not known whether " + unit
-                    + " has committed, since the deciding store or database did not answer. Restart the"
-                    + " application to resolve it");
+        for (CommitTarget each : objects) {
+            each.calls()
+                    .object()
+                    .fenceAndClose("it is not known whether " + unit
+                            + " has committed, since the deciding store or database did not answer. Restart the"
+                            + " application to resolve it");
         }
     }
 
@@ -214,7 +222,7 @@ final class StoreParticipant implements LogParticipant {
         return InDoubtUnit.suspend(unit, decides, prepared);
     }
 
-    List<DurableObject> objects() {
+    List<CommitTarget> objects() {
         return objects;
     }
 

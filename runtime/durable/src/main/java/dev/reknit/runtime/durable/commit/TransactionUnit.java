@@ -14,8 +14,9 @@ import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unit of a transaction that has begun before the first atomic method. It has a scope around those of all atomic methods that are called within the
- * transaction. So what they have changed stays locked, and can be taken back, until the transaction has ended. For one thread.
+ * The atomic unit of a transaction that began before the first atomic method. Its scope encloses those of all atomic
+ * methods in the transaction. So the objects that they change stay locked, and can be rolled back, until the
+ * transaction ends. For one thread.
  */
 public final class TransactionUnit implements PendingUnit {
     private final AtomicUnit unit;
@@ -32,11 +33,10 @@ public final class TransactionUnit implements PendingUnit {
     }
 
     /**
-     * Begins one, if this thread is in a transaction.
+     * Begins a unit if this thread is in a transaction; otherwise returns null.
      *
      * @param gate of the atomic method that is about to be called
      * @param meters of that method
-     * @return null if there is no transaction
      */
     public static @Nullable AtomicUnit begin(CheckpointGate gate, AtomicMeters meters) {
         OuterTransaction transaction = Deciders.of(Environment.current()).current();
@@ -75,11 +75,11 @@ public final class TransactionUnit implements PendingUnit {
         end(unit, meters, () -> scope.committed(unit));
     }
 
-    /** Ends a unit, counts it, and tells that it has ended. Returns when it is safe. */
+    /** Commits a unit, waits until it is durable, and updates the meters and listeners. */
     public static void end(AtomicUnit unit, AtomicMeters meters, Runnable commit) {
         Environment environment = Environment.current();
-        boolean tells = environment.wants(AtomicEvent.Committed.class);
-        long returned = tells ? environment.clock().nanoTime() : 0;
+        boolean publishes = environment.wants(AtomicEvent.Committed.class);
+        long returned = publishes ? environment.clock().nanoTime() : 0;
         try {
             commit.run();
         } catch (Throwable failure) {

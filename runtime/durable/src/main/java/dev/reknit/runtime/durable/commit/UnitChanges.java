@@ -4,8 +4,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.changes.UnsavedState;
-import dev.reknit.runtime.durable.context.ObjectState;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.event.AtomicEvent;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.InstanceLock;
@@ -27,116 +26,141 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the durable objects that an atomic unit has changed, by what its undo log has, and has their stores take part. What belongs to an object that
- * the unit has not locked is refused: others may have seen it, or may have saved it without the rest. For one thread.
+ * Finds in the undo log the durable objects that an atomic unit has changed, and enlists their stores. It rejects a
+ * change to a part of an object that the unit has not locked: others may have seen that change, or saved it without the
+ * rest. For one thread.
  */
 public final class UnitChanges implements ChangedObjects {
     private final AtomicUnit unit;
-    private final List<DurableObject> locked = new ArrayList<>(4);
-    private final Map<Keeper, DurableObject> byKeeper = new IdentityHashMap<>(4);
-    private final Set<DurableObject> changed = Collections.newSetFromMap(new IdentityHashMap<>(4));
+    private final List<CommitTarget> targets = new ArrayList<>(4);
 
-    /** Whether something was changed that is not durable itself. */
+    /** The journals of the {@link #targets}. */
+    private final List<CallJournal> locked = new ArrayList<>(4);
+
+    private final Map<Keeper, CallJournal> byKeeper = new IdentityHashMap<>(4);
+    private final Set<CallJournal> changed = Collections.newSetFromMap(new IdentityHashMap<>(4));
+
+    /** Whether an object was changed that is not durable itself. */
     private boolean anyPart;
 
     private UnitChanges(AtomicUnit unit) {
         this.unit = unit;
         unit.forEachLock(each -> {
-            if (each.listener() instanceof DurableObject durable) {
-                locked.add(durable);
-                byKeeper.put(durable.keeper(), durable);
-                anyPart |= durable.parts().takeAssumedOutside();
+            if (each.listener() instanceof CommitTarget target) {
+                UnsavedState state = target.calls().unsaved();
+                targets.add(target);
+                locked.add(target.calls());
+                byKeeper.put(state.table().keeper(), target.calls());
+                anyPart |= state.parts().takeAssumedOutside();
             }
         });
     }
 
     /**
-     * Has the stores of all durable objects that a unit has changed take part in it.
+     * Enlists the stores of all durable objects that a unit has changed.
      *
-     * @throws IllegalStateException if one of them cannot
+     * @throws IllegalStateException if one of the objects is not saved
      */
     public static void join(AtomicUnit unit, UndoLog log) {
         UnitChanges found = new UnitChanges(unit);
         UnlockedParts.check(unit, log, found.locked);
         log.changedSince(0, found);
-        found.addUnnoticed();
-        found.addSuspects();
-        found.addThoseThatAreNew();
-        List<DurableObject> changed = new ArrayList<>(found.locked);
-        changed.retainAll(found.changed);
-        for (DurableObject each : changed) {
-            if (each.state() != ObjectState.READY) {
-                throw new IllegalStateException(
-                        unit + " was rolled back: it has changed " + each + ", which is not saved: " + each.ending());
+        found.addUntracked();
+        found.addAudited();
+        found.addConstructed();
+        for (CommitTarget each : found.targets) {
+            if (found.changed.contains(each.calls())) {
+                found.enlistChanged(each);
             }
-            unit.join(new StoreParticipant(each.store())).add(each);
         }
         if (found.anyPart) {
-            found.joinThoseThatMayHaveNew();
+            found.enlistWithUnsavedParts();
         }
         if (Verification.isOn()) {
             found.verifyUnchanged();
         }
-        unit.changed(changed.size());
+        unit.changed(found.changed.size());
         if (Environment.current().wants(AtomicEvent.Committed.class)) {
-            unit.describe(changed.stream().map(DurableObject::toString).collect(Collectors.joining(", ")));
+            unit.describe(found.locked.stream()
+                    .filter(found.changed::contains)
+                    .map(CallJournal::toString)
+                    .collect(Collectors.joining(", ")));
         }
+    }
+
+    private void enlistChanged(CommitTarget target) {
+        ObjectContext object = target.calls().object();
+        if (!object.isReady()) {
+            throw new IllegalStateException(
+                    unit + " was rolled back: it has changed " + object + ", which is not saved: " + object.ending());
+        }
+        unit.join(new StoreParticipant(object.store())).add(target);
     }
 
     /** An object whose change was missed takes no part in the commit. One with older unsaved changes is verified later. */
     private void verifyUnchanged() {
-        for (DurableObject each : locked) {
+        for (CallJournal each : locked) {
             UnsavedState state = each.unsaved();
-            if (!changed.contains(each) && each.saves() && state.hasCheckpoint() && !state.mayHaveNew()) {
-                CommitVerification.check(unit, each, null);
-            }
-        }
-    }
-
-    /** The log lacks a copied part that was changed by a reference from before the unit, such as one in a field of a service. */
-    private void addUnnoticed() {
-        for (DurableObject each : locked) {
-            if (each.saves()
-                    && (locked.size() == 1 || !each.store().isOfOneObject())
-                    && each.unsaved().unmarked().compareBehindUnit(part -> tell(each, state -> state.found(part)))) {
-                tell(each, any -> {});
-            }
-        }
-    }
-
-    /** No log says whether reflection has written to them; what is saved of them finds that. */
-    private void addSuspects() {
-        for (DurableObject each : locked) {
-            if (each.unsaved().reflected().isSuspect()
-                    && each.saves()
-                    && !each.store().isOfOneObject()) {
-                tell(each, any -> {});
-            }
-        }
-    }
-
-    /** Those that the unit has constructed, and new ones to which it may have stored a reference. */
-    private void addThoseThatAreNew() {
-        boolean anyChanged = !changed.isEmpty();
-        for (DurableObject each : locked) {
-            if ((anyChanged ? each.isOnlyConstructed() : each.origin().isNewInUnit())
-                    && !each.store().isOfOneObject()) {
-                tell(each, any -> {});
+            if (!changed.contains(each)
+                    && each.object().saves()
+                    && state.hasCheckpoint()
+                    && !state.pending().mayHaveNewParts()) {
+                each.verify(unit, null);
             }
         }
     }
 
     /**
-     * What a journaled call was given is in the log as it was then, and no checkpoint knows it yet. If it was changed now, the objects that may have it are saved
-     * with what they have got since their last checkpoint.
+     * The undo log lacks an untracked part that was changed through a reference from before the unit, such as one in a
+     * field of a service.
      */
-    private void joinThoseThatMayHaveNew() {
-        for (DurableObject each : locked) {
+    private void addUntracked() {
+        for (CallJournal each : locked) {
+            if (each.object().saves()
+                    && (locked.size() == 1 || !each.object().store().isOfOneObject())
+                    && each.unsaved()
+                            .compareAfterCall(part ->
+                                    report(each, state -> state.pending().found(part)))) {
+                report(each, any -> {});
+            }
+        }
+    }
+
+    /** The undo log lacks reflective writes. The audit of the commit finds them. */
+    private void addAudited() {
+        for (CallJournal each : locked) {
+            if (each.unsaved().isAlwaysAudited()
+                    && each.object().saves()
+                    && !each.object().store().isOfOneObject()) {
+                report(each, any -> {});
+            }
+        }
+    }
+
+    /** Adds the objects that the unit has constructed, and the unsaved ones to which it may have stored a reference. */
+    private void addConstructed() {
+        boolean anyChanged = !changed.isEmpty();
+        for (CommitTarget target : targets) {
+            CallJournal each = target.calls();
+            if ((anyChanged ? each.isOnlyConstructed() : target.isNewInUnit())
+                    && !each.object().store().isOfOneObject()) {
+                report(each, any -> {});
+            }
+        }
+    }
+
+    /**
+     * The journal has an argument of a command as it was at the call, and no checkpoint has it as a part yet. The unit
+     * may have changed it, so each object that may have such parts commits them.
+     */
+    private void enlistWithUnsavedParts() {
+        for (CommitTarget target : targets) {
+            CallJournal each = target.calls();
             if (!changed.contains(each)
-                    && each.state() == ObjectState.READY
-                    && !each.store().isOfOneObject()
-                    && each.unsaved().mayHaveNew()) {
-                unit.join(new StoreParticipant(each.store())).add(each);
+                    && each.object().isReady()
+                    && !each.object().store().isOfOneObject()
+                    && each.unsaved().pending().mayHaveNewParts()) {
+                unit.join(new StoreParticipant(each.object().store())).add(target);
             }
         }
     }
@@ -148,27 +172,30 @@ public final class UnitChanges implements ChangedObjects {
 
     @Override
     public void changed(Object object) {
-        tell(object, each -> each.mayHave(object), each -> each.calls().changed(object));
+        report(object, each -> each.mayHave(object), each -> each.calls().changed(object));
     }
 
     @Override
     public void changed(Object collection, @Nullable Object key) {
-        tell(collection, each -> each.mayHave(collection), each -> each.calls().changed(collection, key));
+        report(
+                collection,
+                each -> each.mayHave(collection),
+                each -> each.calls().changed(collection, key));
     }
 
     @Override
     public void changedElement(Object array, int index) {
-        tell(array, each -> each.mayHave(array), each -> each.calls().changedElement(array, index));
+        report(array, each -> each.mayHave(array), each -> each.calls().changedElement(array, index));
     }
 
     @Override
     public void copied(Object object) {
-        tell(object, each -> each.isChangedInUnit(object), each -> each.calls().changed(object));
+        report(object, each -> each.mayHaveChanged(object), each -> each.calls().changed(object));
     }
 
     @Override
     public void touched(Object part) {
-        tell(part, each -> each.mayHave(part), each -> each.calls().touched(part));
+        report(part, each -> each.mayHave(part), each -> each.calls().touched(part));
     }
 
     @Override
@@ -176,43 +203,44 @@ public final class UnitChanges implements ChangedObjects {
         anyPart = true;
     }
 
-    /** What bears no mark may belong to any of them that has met it. */
-    private void tell(Object object, Predicate<UnsavedState> mayHave, Consumer<UnsavedState> to) {
+    /** Reports a change to the owner of the object. An untracked object may belong to any state that has met it. */
+    private void report(Object object, Predicate<UnsavedState> mayHave, Consumer<UnsavedState> to) {
         anyPart |= !isDurable(object);
         Keeper keeper = Keeper.of(object);
         if (keeper != null) {
-            DurableObject owner = byKeeper.get(keeper);
+            CallJournal owner = byKeeper.get(keeper);
             List<Keeper> others = Keeper.sharing(object);
             if (owner == null || !others.isEmpty()) {
                 owner = onlyOwner(object, keeper, others);
             }
             if (owner != null) {
-                tell(owner, to);
+                report(owner, to);
                 return;
             }
-            Keeper.written((Marked) object); // Whose mark it bears has to know, in case it comes back.
+            Keeper.written((Marked) object); // Its last owner has to know, in case it comes back.
         }
-        for (DurableObject each : locked) {
+        for (CallJournal each : locked) {
             if (object instanceof Undo || mayHave.test(each.unsaved())) {
-                tell(each, to);
+                report(each, to);
             }
         }
     }
 
     /**
-     * Returns the durable object that has a part, of all that had it once; null if none has it. That takes as long as they
-     * are large, and is only needed for parts that were moved, or were created by a call on another object.
+     * Returns the durable object that has a part, among all that had it once; null if none has it. This searches their
+     * states, and is only needed for parts that were moved, or were created by a call on another object.
      */
-    private @Nullable DurableObject onlyOwner(Object part, Keeper keeper, List<Keeper> others) {
+    private @Nullable CallJournal onlyOwner(Object part, Keeper keeper, List<Keeper> others) {
         List<Keeper> candidates = new ArrayList<>(others);
         candidates.add(keeper);
         UnsavedState owner = UnsavedState.of(keeper);
         boolean isClosed = owner != null && owner.isClosed(); // The unit may be salvaging the part.
-        DurableObject only = null;
-        for (DurableObject each : locked) {
-            if ((candidates.remove(each.keeper()) || isClosed) && each.unsaved().has(part)) {
+        CallJournal only = null;
+        for (CallJournal each : locked) {
+            if ((candidates.remove(each.unsaved().table().keeper()) || isClosed)
+                    && each.unsaved().has(part)) {
                 if (only != null) {
-                    throw shared(unit, part, only, each);
+                    throw shared(unit, part, only.object(), each.object());
                 }
                 only = each;
             }
@@ -224,27 +252,29 @@ public final class UnitChanges implements ChangedObjects {
         for (Keeper each : candidates) {
             UnsavedState state = UnsavedState.of(each);
             if (state != null && UnlockedParts.isIn(state, part, unit, hasOwner)) {
-                throw only == null ? notLocked(unit, part, state.durable()) : shared(unit, part, state.durable(), only);
+                throw only == null
+                        ? notLocked(unit, part, state.object())
+                        : shared(unit, part, state.object(), only.object());
             }
         }
         return only;
     }
 
-    private void tell(DurableObject durable, Consumer<UnsavedState> to) {
-        if (changed.add(durable)) {
-            durable.unsaved().changedInUnit();
+    private void report(CallJournal journal, Consumer<UnsavedState> to) {
+        if (changed.add(journal)) {
+            journal.unsaved().pending().changedInUnit();
         }
-        to.accept(durable.unsaved());
+        to.accept(journal.unsaved());
     }
 
-    static RefusedCallException notLocked(AtomicUnit unit, Object part, DurableObject owner) {
+    static RefusedCallException notLocked(AtomicUnit unit, Object part, ObjectContext owner) {
         return new RefusedCallException(unit + " was rolled back: it has changed " + name(part) + ", which belongs to "
                 + owner + ", without locking that object. Change it in a method of that object, or pass that"
                 + " object to the atomic method");
     }
 
-    /** Two copies would come back from the disk, and what changes one of them then does not change the other. */
-    static RefusedCallException shared(AtomicUnit unit, Object part, DurableObject one, DurableObject other) {
+    /** Recovery would create two copies, and a change of one would no longer change the other. */
+    static RefusedCallException shared(AtomicUnit unit, Object part, ObjectContext one, ObjectContext other) {
         return new RefusedCallException(unit + " was rolled back: " + name(part) + " belongs to both " + one + " and "
                 + other + ", and each would have its own copy after a restart. Keep it in one of them, and its key"
                 + " in the other; or make it durable itself, with @Checkpointed and a @Key; or make its"

@@ -1,11 +1,9 @@
 package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.runtime.atomic.AtomicUnit;
-import dev.reknit.runtime.durable.changes.HandedOutParts;
-import dev.reknit.runtime.durable.changes.TakenParts;
 import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.changes.WatchList;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
-import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.InstanceLock;
@@ -18,11 +16,14 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Finds arrays, dates and the like that an atomic unit has changed, and that belong to durable objects which it has not locked. For one thread. */
+/**
+ * Rejects an atomic unit that has changed an untracked part, such as an array or a date, of a durable object which it
+ * has not locked. For one thread.
+ */
 final class UnlockedParts {
     private final UndoLog log;
 
-    /** Null until somebody asks, as is the next: most units need neither. */
+    /** Created on demand, as is the next field: most units need neither. */
     private @Nullable Set<Object> changed;
 
     private @Nullable ObjectTable reader;
@@ -32,17 +33,18 @@ final class UnlockedParts {
     }
 
     /**
-     * Looks at all that this thread has {@linkplain TakenParts taken}.
+     * Checks the {@linkplain WatchList watched parts} that this thread holds.
      *
-     * @throws dev.reknit.RefusedCallException if there is one
+     * @throws dev.reknit.RefusedCallException if the unit has changed one without the lock
      */
-    static void check(AtomicUnit unit, UndoLog log, List<DurableObject> locked) {
-        if (TakenParts.isEmpty()) {
+    static void check(AtomicUnit unit, UndoLog log, List<CallJournal> locked) {
+        if (!WatchList.isAnyHeldByThread()) {
             return;
         }
         UnlockedParts found = new UnlockedParts(log);
-        TakenParts.drain((taken, from) -> {
-            if (!locked.contains(from.durable())) {
+        WatchList.drainHeldByThread((taken, keeper) -> {
+            UnsavedState from = UnsavedState.of(keeper);
+            if (from != null && locked.stream().noneMatch(each -> each.object() == from.object())) {
                 found.changedWithin(taken).forEach(each -> refuseIfPart(unit, each, from, locked));
             }
         });
@@ -58,18 +60,18 @@ final class UnlockedParts {
             reader = known;
         }
         List<Object> parts = new ArrayList<>();
-        HandedOutParts.forEach(List.of(taken), known, parts::add);
+        WatchList.forEachWithin(taken, known, parts::add);
         parts.retainAll(changed());
         return parts;
     }
 
-    /** It may have been removed from the state since. */
-    private static void refuseIfPart(AtomicUnit unit, Object part, UnsavedState from, List<DurableObject> locked) {
+    /** Searches the state, since the part may have left it after it was handed out. */
+    private static void refuseIfPart(AtomicUnit unit, Object part, UnsavedState from, List<CallJournal> locked) {
         boolean hasOwner = locked.stream()
-                .map(DurableObject::unsaved)
+                .map(CallJournal::unsaved)
                 .anyMatch(each -> (each.mayHave(part) || from.isClosed()) && each.has(part));
         if (isIn(from, part, unit, hasOwner)) {
-            throw UnitChanges.notLocked(unit, part, from.durable());
+            throw UnitChanges.notLocked(unit, part, from.object());
         }
     }
 
@@ -84,7 +86,7 @@ final class UnlockedParts {
         if (hasOwner) {
             return !state.isClosed() && isInIdle(state, part, unit);
         }
-        Object self = state.durable().object();
+        Object self = state.object().object();
         if (self != null) {
             unit.lock(self, unit.site());
         }
@@ -93,12 +95,12 @@ final class UnlockedParts {
 
     /** Waits for the store's background work, such as a checkpoint, but never for a call. */
     private static boolean isInIdle(UnsavedState state, Object part, AtomicUnit unit) {
-        InstanceLock lock = state.durable().lock();
-        if (!unit.borrow(lock, IoThread.class::isInstance, state.durable())) {
+        InstanceLock lock = state.object().lock();
+        if (!unit.borrow(lock, IoThread.class::isInstance, state.object())) {
             return false;
         }
         try {
-            return !state.isClosed() && state.unmarked().read(() -> state.has(part));
+            return !state.isClosed() && state.watchList().suspend(() -> state.has(part));
         } finally {
             lock.unlock();
         }

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.compaction;
 
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.checkpoint.LogVolume;
+import dev.reknit.runtime.durable.changes.LogVolume;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.format.ObjectCompaction;
 import dev.reknit.runtime.durable.format.ObjectSource;

@@ -2,8 +2,6 @@ package dev.reknit.runtime.durable.compaction;
 
 import dev.reknit.FaultToleranceException;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
-import dev.reknit.runtime.durable.checkpoint.CheckpointTask;
-import dev.reknit.runtime.durable.checkpoint.LogCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.journal.LoggedObject;
@@ -26,7 +24,7 @@ final class CompactionPoint {
         store.durables().forEach(CompactionPoint::checkpointIfCostly);
         position = Math.max(position, store.store().first() - 1);
         for (DurableObject each : store.durables()) {
-            if (each.effects() == null && each.log().last() != 0 && !awaitSettled(each)) {
+            if (each.calls().replaysCalls() && each.log().last() != 0 && !awaitSettled(each)) {
                 return 0;
             }
             LoggedObject logged = store.index().find(each.log().number());
@@ -46,16 +44,13 @@ final class CompactionPoint {
     /** Only a live object can turn its commands into a state, and it writes large changes at less cost. */
     private static void checkpointIfCostly(DurableObject durable) {
         Object self = durable.object();
-        boolean isCostly = durable.effects() == null
-                ? durable.log().last() != 0 && durable.measures().changes() > 0
-                : durable.unsaved().volume().isLarge() && !LogCheckpoint.isPacked(durable);
-        if (self != null && isCostly && durable.saves() && awaitSettled(durable)) {
+
+        if (self != null
+                && durable.calls().isCostlyToCompact()
+                && durable.context().saves()
+                && awaitSettled(durable)) {
             try {
-                durable.store()
-                        .writer()
-                        .run(
-                                durable.context(),
-                                new CheckpointTask(durable, self, CheckpointReason.LOG_SIZE, false)::run);
+                durable.checkpointer().writeNow(self, CheckpointReason.LOG_SIZE);
             } catch (FaultToleranceException | IllegalStateException reported) {
                 // Its records are carried.
             }
@@ -65,7 +60,7 @@ final class CompactionPoint {
     /** Waits for a moment at which no call on an object, or around one, is running. */
     private static boolean awaitSettled(DurableObject durable) {
         for (int i = 0; i < ATTEMPTS; i++) {
-            if (durable.betweenCalls(durable::isSettled)) {
+            if (durable.calls().betweenCalls(durable.context()::isSettled)) {
                 return true;
             }
             LockSupport.parkNanos(PAUSE_NANOS);

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.checkpoint.Hold;
+import dev.reknit.runtime.durable.checkpoint.Checkpointer;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.FormerNameResolver;
 import dev.reknit.runtime.state.UndoLog;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * fenced: that may be the one that all threads use. Whether somebody still uses it, only the garbage collector can tell.
  *
  * <p>What is known of an object refers to much of its state, so here it is referred to weakly: the object itself keeps it. While a changed object has to be
- * saved, its {@link Hold} keeps both. Safe for use by several threads.
+ * saved, its {@link Checkpointer} keeps both. Safe for use by several threads.
  */
 public final class Claims {
 
@@ -85,7 +85,7 @@ public final class Claims {
         WeakReference<DurableObject> mine = new Claim(durable);
         WeakReference<DurableObject> there = durables.compute(own, (identity, other) -> {
             DurableObject living = other == null || isGone(other) ? null : other.get();
-            Object front = living == null ? null : living.front();
+            Object front = living == null ? null : living.context().front();
             boolean isFree = living == null
                     || front == null
                     || ((activation == null || activation.replacesProvisional())
@@ -115,7 +115,7 @@ public final class Claims {
         return durable == null
                 || UndoLog.current() == null
                         && !durable.lock().isHeldByCurrentThread()
-                        && durable.hold().saveNow();
+                        && durable.checkpointer().unpin();
     }
 
     private static boolean isGone(@Nullable WeakReference<DurableObject> reference) {
@@ -123,14 +123,14 @@ public final class Claims {
             return true;
         }
         DurableObject durable = reference.get();
-        return durable == null || durable.isGone();
+        return durable == null || durable.context().isGone();
     }
 
     /** The one that has an identity and is alive; null if none is. */
     public @Nullable DurableObject alive(Identity identity) {
         WeakReference<DurableObject> reference = durables.get(identity);
         DurableObject durable = reference == null ? null : reference.get();
-        return durable == null || durable.isGone() ? null : durable;
+        return durable == null || durable.context().isGone() ? null : durable;
     }
 
     /** An object gives up its identity, or was not constructed after all. */
@@ -179,7 +179,7 @@ public final class Claims {
         for (Identity each : identities) {
             if (deleted.containsKey(each)) {
                 DurableObject durable = alive(each);
-                if (durable == null || durable.state() == ObjectState.CLOSED) {
+                if (durable == null || durable.context().state() == ObjectState.CLOSED) {
                     durables.remove(each);
                 }
                 free.add(deleted.remove(each));

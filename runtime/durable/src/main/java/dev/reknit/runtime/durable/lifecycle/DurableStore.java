@@ -4,14 +4,11 @@ import dev.reknit.Durability;
 import dev.reknit.Recover;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.changes.ReflectedWrites;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.commit.SharedUnits;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
-import dev.reknit.runtime.durable.context.FailureHistory;
 import dev.reknit.runtime.durable.context.ObjectExtension;
-import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.durable.context.StoreExtension;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
@@ -19,7 +16,6 @@ import dev.reknit.runtime.durable.format.CheckpointIndex;
 import dev.reknit.runtime.durable.format.FormerNameResolver;
 import dev.reknit.runtime.durable.format.MissingCheckpoint;
 import dev.reknit.runtime.durable.format.StoreIndex;
-import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
@@ -151,7 +147,7 @@ public final class DurableStore {
      * @throws StoreException if one of them cannot be opened
      */
     public void resolveInDoubt(@Nullable ClassLoader loader) {
-        units.settle(other -> others.open(other, loader));
+        units.settle(other -> others.open(other, loader).context());
     }
 
     /** Lets the extensions delay a thread that is about to add an object or a tombstone to the index. */
@@ -200,8 +196,8 @@ public final class DurableStore {
     public static int checkpointAll(List<DurableObject> durables) {
         List<CompletableFuture<@Nullable Void>> under = new ArrayList<>();
         for (DurableObject each : durables) {
-            if (each.state() == ObjectState.READY) {
-                under.add(each.request(CheckpointReason.ASKED, false));
+            if (each.context().isReady()) {
+                under.add(each.checkpointer().request(CheckpointReason.ASKED, false));
             }
         }
         RuntimeException failure = null;
@@ -345,39 +341,8 @@ public final class DurableStore {
         return writer;
     }
 
-    /** Takes up a checkpoint that was written. */
-    public void written(StoredCheckpoint generation) {
-        checkpointIndex.add(generation);
-        context.extensions().forEach(StoreExtension::checkpointed);
-    }
-
-    /**
-     * Has the log say which checkpoints an object has.
-     *
-     * @param number of the object in the log, as the newest has it
-     * @return the position of the record that does, which may not be safe yet
-     */
-    public long enter(DurableObject durable, long number) {
-        return directory.enter(store, durable.identity(), number, checkpointIndex.of(durable.identity()));
-    }
-
-    /** Gives up what the checkpoints of an object make needless. The log needs no look while the oldest of them is the same. */
-    public void prune(DurableObject durable) {
-        for (StoredCheckpoint each :
-                checkpointIndex.dropBeyond(durable.identity(), durable.type().keep())) {
-            store.deleteSnapshot(each.snapshot());
-        }
-        StoredCheckpoint oldest = checkpointIndex.oldest(durable.identity());
-        if (oldest != durable.prunedFor()) {
-            pruneLog(durable, oldest);
-            durable.prunedFor(oldest);
-        }
-    }
-
-    private void pruneLog(DurableObject durable, @Nullable StoredCheckpoint oldest) {
-        if (oldest != null) {
-            durable.log().forgetBefore(oldest.position());
-        }
+    /** Prunes the journal that checkpoint files have replaced. Called by the checkpoint writer. */
+    void pruneJournal() {
         // Once a store has packs, they replace all of its pruned log.
         if (!contents.leases().current().all().isEmpty()
                 || ++unprunedCheckpoints * OBJECTS_PER_CHECKPOINT < index.size() + checkpointIndex.objects()) {
@@ -387,15 +352,20 @@ public final class DurableStore {
         contents.deleteObsolete();
         long needed = checkpointIndex.neededFrom(index, settled());
         context.extensions().forEach(each -> each.pruning(needed));
-        units.carry(needed, others::ifOpen);
+        units.carry(needed, this::contextIfOpen);
         lifetimes.carry(needed);
         store.prune(directory.carriedBefore(store, needed));
+    }
+
+    private @Nullable StoreContext contextIfOpen(String other) {
+        DurableStore open = others.ifOpen(other);
+        return open == null ? null : open.context();
     }
 
     /** Prunes the log that packs have replaced, after appending again the records that belong to no object. */
     public void prunePacked(long before) {
         contents.deleteObsolete();
-        units.carry(before, others::ifOpen);
+        units.carry(before, this::contextIfOpen);
         lifetimes.carry(before);
         directory.carryPast(store, before);
         context.failureHistory().carry(store);
@@ -472,15 +442,17 @@ public final class DurableStore {
     private static List<DurableObject> save(List<DurableObject> objects) {
         Map<DurableObject, CompletableFuture<Boolean>> last = new LinkedHashMap<>();
         for (DurableObject each : objects) {
-            if (each.state() == ObjectState.READY) {
+            if (each.context().isReady()) {
                 last.put(
                         each,
-                        each.request(CheckpointReason.SHUTDOWN, false).handle((done, failure) -> failure == null));
+                        each.checkpointer()
+                                .request(CheckpointReason.SHUTDOWN, false)
+                                .handle((done, failure) -> failure == null));
             }
         }
         List<DurableObject> again = new ArrayList<>();
         last.forEach((each, written) -> {
-            if (written.join() && each.measures().changes() > 0) {
+            if (written.join() && each.context().measures().changes() > 0) {
                 again.add(each);
             }
         });
@@ -490,11 +462,6 @@ public final class DurableStore {
     /** Whether a subject comes up for the first time, so that it is worth a notice. */
     public boolean isFirst(Object subject) {
         return context.isFirst(subject);
-    }
-
-    /** The durable classes in whose states {@link ReflectedWrites} were found, each with the name of the first class that was written to. */
-    public Map<Class<?>, String> reflected() {
-        return context.reflected();
     }
 
     /** Publishes an event about this store, with one value for each field of the code. */
@@ -523,7 +490,8 @@ public final class DurableStore {
 
     /** Whether nobody refers to an object of it, or is about to have one. */
     public boolean isUnused() {
-        return users.get() == 0 && durables().stream().allMatch(DurableObject::isGone);
+        return users.get() == 0
+                && durables().stream().allMatch(each -> each.context().isGone());
     }
 
     /** Those whose objects are alive. */
@@ -544,10 +512,6 @@ public final class DurableStore {
         return claims;
     }
 
-    public Set<Object> holds() {
-        return context.pins();
-    }
-
     public Store store() {
         return store;
     }
@@ -562,15 +526,6 @@ public final class DurableStore {
 
     public CheckpointIndex checkpointIndex() {
         return checkpointIndex;
-    }
-
-    /** Whether it has one object only, which another process may take over. */
-    public boolean isOfOneObject() {
-        return context.isOfOneObject();
-    }
-
-    public FailureHistory failureHistory() {
-        return context.failureHistory();
     }
 
     CheckpointDirectory directory() {

@@ -59,7 +59,9 @@ public final class ObjectOrigin {
         if (earlier.isObtainedByKey()) {
             durable.context().obtainedByKey();
         }
-        if (earlier.isProvisional() && !earlier.byContainer && !earlier.durable.isUsed()) {
+        if (earlier.isProvisional()
+                && !earlier.byContainer
+                && !earlier.durable.checkpointer().isUsed()) {
             durable.context().provisional();
         }
         referring.addAll(List.copyOf(earlier.referring));
@@ -81,7 +83,7 @@ public final class ObjectOrigin {
             return false;
         }
         try {
-            if (durable.isUsed() || tookOver) {
+            if (durable.checkpointer().isUsed() || tookOver) {
                 return false;
             }
             to.origin().referring.addAll(List.copyOf(referring));
@@ -111,7 +113,7 @@ public final class ObjectOrigin {
     /** Notes that the object got a state which an earlier release saved with another object. */
     public void tookOver() {
         tookOver = true;
-        durable.measures().changed();
+        durable.context().measures().changed();
     }
 
     public void referredToBy(DurableObject other) {
@@ -122,12 +124,12 @@ public final class ObjectOrigin {
 
     /** Returns whether a unit has constructed the object, and nothing of it is saved yet. */
     public boolean isNewInUnit() {
-        return inUnit && durable.isOnlyConstructed();
+        return inUnit && durable.calls().isOnlyConstructed();
     }
 
     /** Has a new object saved with the unit that constructed it. */
     private void constructedIn(UndoLog log, HeldLocks unit, Object self) {
-        if (durable.isOnlyConstructed() && unit instanceof AtomicUnit atomic) {
+        if (durable.calls().isOnlyConstructed() && unit instanceof AtomicUnit atomic) {
             inUnit = true;
             atomic.lock(self, atomic.site());
         }
@@ -137,7 +139,7 @@ public final class ObjectOrigin {
     /** Frees the identity after that unit has failed, so that a retry can construct the object again. */
     void constructedInVain() {
         rolledBack = true;
-        if (durable.state() != ObjectState.IN_DOUBT) {
+        if (durable.context().state() != ObjectState.IN_DOUBT) {
             resolved();
         }
     }
@@ -147,7 +149,8 @@ public final class ObjectOrigin {
         if (!rolledBack) {
             return;
         }
-        durable.doubt(durable + " was constructed by an atomic method that failed; construct it again");
+        durable.context()
+                .fenceAndClose(durable + " was constructed by an atomic method that failed; construct it again");
         durable.store().claims().leave(durable);
     }
 
@@ -161,14 +164,14 @@ public final class ObjectOrigin {
         }
         durable.lock().lock();
         try {
-            GraphDecoding decoding = new GraphDecoding(durable.types());
+            GraphDecoding decoding = new GraphDecoding(durable.context().types());
             GraphEncoding encoding = new GraphEncoding(
                     ObjectTable.lookingOn(),
                     (type, bytes, length) -> decoding.record(type, Arrays.copyOf(bytes, length)));
             long number = encoding.root(self);
             encoding.finish();
             decoding.fill(self, number);
-            durable.unsaved().renewed();
+            durable.unsaved().pending().replaced();
         } finally {
             durable.lock().unlock();
         }

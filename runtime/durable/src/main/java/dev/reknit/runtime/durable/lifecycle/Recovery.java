@@ -111,11 +111,11 @@ public final class Recovery implements ReplayListener {
             loaded = checkpoint(source);
             ReplayResult result = replay(source);
             if (result.entries() > 0) {
-                durable.types().checkWoven(self, null);
+                durable.context().types().checkWoven(self, null);
             }
             return result;
         } catch (ReplayException | StateReadException | StateRecoveryException | LinkageError failure) {
-            durable.types().checkWoven(self, failure);
+            durable.context().types().checkWoven(self, failure);
             throw failure;
         }
     }
@@ -154,8 +154,16 @@ public final class Recovery implements ReplayListener {
         PackedObject packed = source.packed();
         entries = (logged == null ? 0 : logged.entries())
                 + (packed == null ? 0 : packed.records().size());
-        ReplayResult result =
-                durable.journal().resume(self, source, source.number(), position, hash, durable.types(), objects, this);
+        ReplayResult result = durable.journal()
+                .resume(
+                        self,
+                        source,
+                        source.number(),
+                        position,
+                        hash,
+                        durable.context().types(),
+                        objects,
+                        this);
         position = Math.max(position, durable.log().last());
         hash = durable.journal().hash();
         return result;
@@ -206,7 +214,7 @@ public final class Recovery implements ReplayListener {
     }
 
     private void restart() {
-        decoding = new GraphDecoding(durable.types());
+        decoding = new GraphDecoding(durable.context().types());
     }
 
     private void decode(int type, byte[] record) {
@@ -283,11 +291,7 @@ public final class Recovery implements ReplayListener {
         } else if (decoding.know(durable.unsaved().table())
                 && newest.gap() == 0
                 && (file == null || !file.isUnderFormerName())) {
-            if (durable.effects() != null) {
-                decoding.resumeEdits(durable.unsaved().table());
-            }
-            durable.buildOn(file);
-            durable.unsaved().begin(position, newest.isAny() || file == null);
+            durable.calls().resume(decoding, file, position, newest.isAny() || file == null);
         }
     }
 
@@ -297,9 +301,10 @@ public final class Recovery implements ReplayListener {
             clusterCalls.clear();
             return;
         }
-        OrderedCalls calls = new OrderedCalls(durable.journal(), durable.types(), (call, method, memory) -> {
-            throw new IllegalStateException(method + " cannot be sent during recovery");
-        });
+        OrderedCalls calls =
+                new OrderedCalls(durable.journal(), durable.context().types(), (call, method, memory) -> {
+                    throw new IllegalStateException(method + " cannot be sent during recovery");
+                });
         clusterCalls.forEach(each -> calls.run(self, each.call(), each.millis(), arguments -> {}));
         redone += clusterCalls.size();
     }

@@ -34,7 +34,7 @@ final class Removal {
         existed = !live.isEmpty();
         CompletableFuture<@Nullable Void> withFiles = null;
         try {
-            live.forEach(InDoubtUnit::checkReleasable);
+            live.forEach(each -> InDoubtUnit.checkReleasable(each.context()));
             live.forEach(DurableObject::delete);
             store.writer().awaitClosedObjects();
             if (identities.stream()

@@ -3,7 +3,6 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
-import dev.reknit.runtime.durable.checkpoint.LogCheckpoint;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectState;
 import java.util.Objects;
@@ -75,8 +74,8 @@ public abstract class StoreHome implements ObjectHome {
         /** Compares the state for the last time, and saves the changes that only the object has. */
         @Override
         public void evicted() {
-            if (durable.saves() && !LogCheckpoint.tryNow(durable)) {
-                var unused = durable.request(CheckpointReason.RELEASED, false);
+            if (durable.context().saves() && !durable.checkpointer().tryLogNow()) {
+                var unused = durable.checkpointer().request(CheckpointReason.RELEASED, false);
             }
         }
     }

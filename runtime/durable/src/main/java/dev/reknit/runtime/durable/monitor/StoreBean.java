@@ -123,7 +123,7 @@ public final class StoreBean implements StoreMXBean {
 
     private long sum(ToLongFunction<Measures> part) {
         return store.durables().stream()
-                .map(DurableObject::measures)
+                .map(each -> each.context().measures())
                 .mapToLong(part)
                 .sum();
     }
@@ -131,14 +131,14 @@ public final class StoreBean implements StoreMXBean {
     @Override
     public long getLongestPauseNanos() {
         return store.durables().stream()
-                .mapToLong(each -> each.measures().longestPauseNanos())
+                .mapToLong(each -> each.context().measures().longestPauseNanos())
                 .max()
                 .orElse(0);
     }
 
     @Override
     public long getFailures() {
-        return store.failureHistory().failures();
+        return store.context().failureHistory().failures();
     }
 
     @Override
@@ -168,7 +168,7 @@ public final class StoreBean implements StoreMXBean {
 
     @Override
     public void checkpoint(String object) {
-        CheckpointWriter.join(find(object).request(CheckpointReason.ASKED, true));
+        CheckpointWriter.join(find(object).checkpointer().request(CheckpointReason.ASKED, true));
     }
 
     @Override

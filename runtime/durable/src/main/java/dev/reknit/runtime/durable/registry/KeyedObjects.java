@@ -119,7 +119,7 @@ public final class KeyedObjects {
 
     private Object beingLoaded(Identity identity) {
         DurableObject durable = durables.find(type.store(), identity);
-        Object object = durable == null ? null : durable.front();
+        Object object = durable == null ? null : durable.context().front();
         if (object == null) {
             throw new IllegalStateException(
                     identity + " is requested by its own factory or constructor. Use new in the factory");

@@ -32,7 +32,7 @@ final class References implements StateOwners {
         Identity identity = new Identity(said.name().isEmpty() ? type.getName() : said.name(), key);
 
         DurableObject there = durables.find(said.store(), identity);
-        Object object = there == null ? null : there.front();
+        Object object = there == null ? null : there.context().front();
         if (object == null) {
             object = NestedRecoveries.within(
                     () -> new Activation(identity, false, from.context().isMovable()).run(() -> make(type, identity)));
@@ -48,14 +48,14 @@ final class References implements StateOwners {
 
     @Override
     public void referredTo(Object object) {
-        from.referred().add(object);
+        from.calls().referred().add(object);
     }
 
     @Override
     public boolean takesOver(Object object) {
         DurableObject durable = DurableObject.of(object);
         if (durable == null
-                || durable.measures().changes() > 0
+                || durable.context().measures().changes() > 0
                 || durable.store().hasAnythingOf(durable)) {
             return false;
         }

@@ -35,7 +35,7 @@ public final class DurableTransfer implements StateTransfer {
         target.lock().lockInterruptibly();
         try {
             Object self = Objects.requireNonNull(target.object());
-            target.unsaved().renewed();
+            target.unsaved().pending().replaced();
             image.fill(self);
             Settling.recovered(self);
         } finally {
@@ -43,13 +43,17 @@ public final class DurableTransfer implements StateTransfer {
         }
         CheckpointWriter.checkOutsideCalls();
         CheckpointWriter.join(MovableObject.whileHere(
-                to, () -> Objects.requireNonNull(DurableObject.of(to)).request(CheckpointReason.ASKED, true)));
+                to,
+                () -> Objects.requireNonNull(DurableObject.of(to))
+                        .checkpointer()
+                        .request(CheckpointReason.ASKED, true)));
     }
 
     private static StateImage image(DurableObject source) throws InterruptedException {
         source.lock().lockInterruptibly();
         try {
-            return StateImage.of(Objects.requireNonNull(source.object()), source.types());
+            return StateImage.of(
+                    Objects.requireNonNull(source.object()), source.context().types());
         } finally {
             source.lock().unlock();
         }

@@ -137,14 +137,14 @@ public final class Replica {
     private @Nullable Object[] fill(StateImage image) {
         recovery = null;
         watched = false;
-        place().forgetState();
+        place().calls().forgetState();
         return image.fill(self);
     }
 
     /** From now on it is known if something changes this replica alone. */
     private void watch() {
         if (!watched) {
-            place().unsaved().recovered(self);
+            place().unsaved().startTracking(self);
             watched = true;
         }
         place().unsaved().inLine();

@@ -94,7 +94,9 @@ final class ReplicaAlignment {
 
     private Source restore(Replica standby) {
         save();
-        if (durable.store().store().failure() == null && !durable.unsaved().isOnlyHere() && (journaled || !enclosed)) {
+        if (durable.store().store().failure() == null
+                && !durable.unsaved().pending().hasUnlogged()
+                && (journaled || !enclosed)) {
             return new Source("the store", standby.restore(replicas.birth()));
         }
         standby.load(replicas.image(replicas.primary()));
@@ -110,7 +112,7 @@ final class ReplicaAlignment {
 
     /** Whether a call around this one, or another, has changed the primary and may take that back, which it could not do in a successor. */
     boolean isEntangled() {
-        return !durable.isSettled()
+        return !durable.context().isSettled()
                 || (log.unit() != null && log.unit() == replicas.changedBy())
                 || hasChanged(0, true);
     }

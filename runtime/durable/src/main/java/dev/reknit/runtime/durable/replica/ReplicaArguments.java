@@ -32,7 +32,7 @@ final class ReplicaArguments {
 
     /** Records, and what the platform has that never changes, are told by their contents. */
     private boolean isPart(Object object) {
-        boolean is = replicas.durable().unsaved().unmarked().mayBePart(object)
+        boolean is = replicas.durable().unsaved().watchList().mayBePart(object)
                 && (object instanceof Saveable || StateImage.canChange(object));
         hasParts |= is;
         return is;

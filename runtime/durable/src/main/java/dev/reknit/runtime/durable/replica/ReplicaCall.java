@@ -262,10 +262,10 @@ final class ReplicaCall {
         replicas.exchange(former);
         if (durable.log().last() != written) {
             tried.fallBehind();
-            durable.unsaved().renewed();
+            durable.unsaved().pending().replaced();
         }
-        if (durable.unsaved().isOnlyHere()) {
-            durable.changedOutside();
+        if (durable.unsaved().pending().hasUnlogged()) {
+            durable.checkpointer().changedOutside();
         }
     }
 
@@ -361,9 +361,9 @@ final class ReplicaCall {
                 poll.voters.stream().filter(Replica::isInLine).findFirst().orElseThrow();
         arguments = copies.hasParts() ? copies.moveTo(next) : arguments;
         next.apart(() -> promote(next));
-        durable.unsaved().renewed(); // The store may have checkpoints of a wrong state.
+        durable.unsaved().pending().replaced(); // The store may have checkpoints of a wrong state.
         durable.unsaved().inLine();
-        durable.changedOutside();
+        durable.checkpointer().changedOutside();
         promoted(
                 outvoted.replica,
                 outvoted.failure == null ? "outvoted" : Fields.describe(outvoted.failure),

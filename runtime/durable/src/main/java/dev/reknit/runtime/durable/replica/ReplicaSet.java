@@ -93,7 +93,7 @@ public final class ReplicaSet implements ObjectExtension {
         durable.context().replicatedBehind(this::front);
         durable.context().extend(this);
         primary.place(durable);
-        copier = new ValueCopier(durable.types());
+        copier = new ValueCopier(durable.context().types());
         birth = image(primary);
         for (Replica each : standbys()) {
             each.place(standbyOf(durable, each.self()));
@@ -119,7 +119,7 @@ public final class ReplicaSet implements ObjectExtension {
     }
 
     private void separate(Replica replica) {
-        StateTypes types = durable().types();
+        StateTypes types = durable().context().types();
         if (image(replica).isSame(birth()) && StateImage.shared(primary.self(), replica.self(), types) == null) {
             return;
         }
@@ -216,7 +216,7 @@ public final class ReplicaSet implements ObjectExtension {
 
     private @Nullable Object call(ReplicaMethod method, @Nullable Object[] arguments, @Nullable UndoLog log)
             throws Throwable {
-        if (log == null || durable().state() != ObjectState.READY) {
+        if (log == null || durable().context().state() != ObjectState.READY) {
             return invoke(primary, method, arguments);
         }
         if (running != null) {
@@ -278,7 +278,7 @@ public final class ReplicaSet implements ObjectExtension {
     boolean isLarge() {
         return durable().unsaved().table().last()
                         + durable().journal().calls()
-                        + durable().measures().changes()
+                        + durable().context().measures().changes()
                 > MANY;
     }
 
@@ -290,8 +290,8 @@ public final class ReplicaSet implements ObjectExtension {
     /** A copy of the state of a replica, and of values that may refer to it. */
     StateImage image(Replica replica, @Nullable Object... values) {
         StateImage[] taken = new StateImage[1];
-        replica.apart(
-                () -> taken[0] = StateImage.of(replica.self(), replica.place().types(), values));
+        replica.apart(() -> taken[0] =
+                StateImage.of(replica.self(), replica.place().context().types(), values));
         owedBytes = taken[0].bytes();
         return taken[0];
     }

@@ -53,7 +53,9 @@ public final class LiveRestore {
         this.first = first;
         this.store = first.store();
         this.moment = moment;
-        known.put(first.identity(), new Alive(first, Objects.requireNonNull(first.front())));
+        known.put(
+                first.identity(),
+                new Alive(first, Objects.requireNonNull(first.context().front())));
     }
 
     public RestorePoints.Restored run() {
@@ -61,7 +63,8 @@ public final class LiveRestore {
             List<DurableObject> locked = lock();
             try {
                 for (DurableObject each : locked) {
-                    if (each.state() != ObjectState.READY || store.store().failure() != null) {
+                    if (each.context().state() != ObjectState.READY
+                            || store.store().failure() != null) {
                         throw Timeline.refused(
                                 first,
                                 each + " is not being saved: it was released or not recovered, or its store has"
@@ -109,7 +112,7 @@ public final class LiveRestore {
             Thread.currentThread().interrupt();
             return false;
         }
-        if (durable.isSettled()) {
+        if (durable.context().isSettled()) {
             return true;
         }
         durable.lock().unlock();
@@ -178,7 +181,7 @@ public final class LiveRestore {
                                 + ". Choose a later moment, or stop the application and use reknit restore");
             }
             DurableObject durable = store.claims().alive(identity);
-            Object self = durable == null ? null : durable.front();
+            Object self = durable == null ? null : durable.context().front();
             if (durable == null || self == null) {
                 absent.add(identity);
             } else {

@@ -2,8 +2,8 @@ package dev.reknit.runtime.durable.restore;
 
 import dev.reknit.OnDivergence;
 import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
 import dev.reknit.runtime.durable.changes.UnsavedState;
-import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
 import dev.reknit.runtime.durable.commit.CheckpointAppender;
 import dev.reknit.runtime.durable.history.PastState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
@@ -41,20 +41,20 @@ final class RestoredObject implements ReplayListener {
     void savePresent() {
         EncodedCheckpoint taken = takeAll();
         try {
-            position = CheckpointAppender.append(durable, taken, false);
+            position = CheckpointAppender.append(durable.context(), taken, false);
         } catch (Throwable failure) {
-            unsaved.putBack(taken);
+            unsaved.recordFailed(taken);
             throw failure;
         }
-        unsaved.keep(taken, position);
+        durable.calls().appended(taken, position);
         present = taken;
         OutboxFields.of(durable.type())
                 .forEach(self, (outbox, field) -> outbox.queues().forEach(this::spare));
     }
 
     private EncodedCheckpoint takeAll() {
-        unsaved.renewed();
-        return unsaved.takeForLog();
+        unsaved.pending().replaced();
+        return durable.calls().encode();
     }
 
     /** What was delivered is not sent again, and what was promised still is. */
@@ -69,11 +69,12 @@ final class RestoredObject implements ReplayListener {
     /** With the monitor, since calls that are run again may take it, and nobody is to get in between them. */
     void become(PastState state) {
         CheckpointHeader header = Objects.requireNonNull(state.header());
-        GraphDecoding decoding = new GraphDecoding(durable.types());
+        GraphDecoding decoding = new GraphDecoding(durable.context().types());
         state.values(decoding::record);
         synchronized (self) {
             decoding.fill(self, header.root());
-            durable.journal().replay(self, state::calls, header.hash(), durable.types(), decoding::find, this);
+            durable.journal()
+                    .replay(self, state::calls, header.hash(), durable.context().types(), decoding::find, this);
             outboxes.forEach(Runnable::run);
             settle();
         }
@@ -93,12 +94,12 @@ final class RestoredObject implements ReplayListener {
     UnitRecord.Part prepare() {
         EncodedCheckpoint taken = takeAll();
         past = taken;
-        position = CheckpointAppender.append(durable, taken, true);
+        position = CheckpointAppender.append(durable.context(), taken, true);
         return new UnitRecord.Part(durable.log().number(), position);
     }
 
     void keep() {
-        unsaved.keep(Objects.requireNonNull(past), position);
+        durable.calls().appended(Objects.requireNonNull(past), position);
         durable.changedByUnit();
     }
 
@@ -106,18 +107,19 @@ final class RestoredObject implements ReplayListener {
     void takeBack(Throwable why) {
         try {
             if (past != null) {
-                unsaved.putBack(past);
+                unsaved.recordFailed(past);
             }
             EncodedCheckpoint taken = Objects.requireNonNull(present);
-            GraphDecoding decoding = new GraphDecoding(durable.types());
+            GraphDecoding decoding = new GraphDecoding(durable.context().types());
             taken.records().forEach(decoding::record);
             decoding.fill(self, taken.root());
             settle();
-            unsaved.renewed();
+            unsaved.pending().replaced();
         } catch (RuntimeException | Error also) {
             why.addSuppressed(also);
-            durable.doubt("its restore has failed halfway. Restart the application to recover the state from"
-                    + " before the restore");
+            durable.context()
+                    .fenceAndClose("its restore has failed halfway. Restart the application to recover the state from"
+                            + " before the restore");
         }
     }
 

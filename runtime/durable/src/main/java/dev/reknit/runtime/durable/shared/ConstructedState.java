@@ -48,7 +48,9 @@ final class ConstructedState {
         this.self = self;
         this.fields = UNSAVED.get(durable.type().type());
         this.initial = read();
-        this.image = durable.effects() == null ? StateImage.of(self, durable.types()) : null;
+        this.image = durable.calls().replaysCalls()
+                ? StateImage.of(self, durable.context().types())
+                : null;
     }
 
     private static boolean isUnsaved(Field field) {

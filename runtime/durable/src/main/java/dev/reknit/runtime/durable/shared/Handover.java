@@ -209,7 +209,9 @@ final class Handover implements MovableObject, ObjectExtension {
 
     private boolean handOver() {
         long deadline = System.nanoTime() + ATTEMPT_NANOS;
-        while (pins.get() > 0 || durable.store().isEntered() || !durable.isSettled()) {
+        while (pins.get() > 0
+                || durable.store().isEntered()
+                || !durable.context().isSettled()) {
             if (System.nanoTime() - deadline > 0) {
                 return false;
             }
@@ -222,11 +224,11 @@ final class Handover implements MovableObject, ObjectExtension {
             if (isAway() || hasEnded()) {
                 return true;
             }
-            if (durable.state() == ObjectState.READY && durable.effects() == null && !isLost()) {
+            if (durable.context().isReady() && durable.calls().replaysCalls() && !isLost()) {
                 // Spares the next process a replay, possibly with another version of the class.
-                var unused = durable.request(CheckpointReason.RELEASED, false);
+                var unused = durable.checkpointer().request(CheckpointReason.RELEASED, false);
             }
-            if (!durable.isRequested()) {
+            if (!durable.checkpointer().isRequested()) {
                 return leaveIfIdle();
             }
         } finally {
@@ -237,14 +239,14 @@ final class Handover implements MovableObject, ObjectExtension {
 
     private boolean leaveAfterCheckpoints() {
         long deadline = System.nanoTime() + SAVE_NANOS;
-        while (durable.isRequested() && System.nanoTime() - deadline < 0) {
+        while (durable.checkpointer().isRequested() && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(PIN_POLL_NANOS);
         }
         if (!tryLock(ATTEMPT_NANOS)) {
             return false;
         }
         try {
-            return !durable.isRequested() && leaveIfIdle();
+            return !durable.checkpointer().isRequested() && leaveIfIdle();
         } finally {
             lock.unlock();
         }
@@ -252,7 +254,10 @@ final class Handover implements MovableObject, ObjectExtension {
 
     private boolean leaveIfIdle() {
         Ownership own = ownership;
-        if (own == null || pins.get() > 0 || durable.state() != ObjectState.READY || !durable.isSettled()) {
+        if (own == null
+                || pins.get() > 0
+                || durable.context().state() != ObjectState.READY
+                || !durable.context().isSettled()) {
             return false;
         }
         ownership = null; // First: a getter or a constructor announces itself, and then reads this.
@@ -278,10 +283,10 @@ final class Handover implements MovableObject, ObjectExtension {
     /** Commits the changes that no journaled call has, and those of calls that did not wait. */
     private void save() {
         UnsavedState unsaved = durable.unsaved();
-        boolean unused = unsaved.unmarked().read(() -> {
-            if (unsaved.look(true, true)) {
+        unsaved.watchList().suspend(() -> {
+            if (unsaved.findChanges(true, true)) {
                 durable.calls().flush();
-                durable.referred().save(false);
+                durable.calls().referred().save(false);
             }
             return true;
         });
@@ -290,8 +295,8 @@ final class Handover implements MovableObject, ObjectExtension {
 
     private void leave() {
         ownership = null;
-        pristine &= !durable.isUsed()
-                && !durable.unsaved().isOnlyHere()
+        pristine &= !durable.checkpointer().isUsed()
+                && !durable.unsaved().pending().hasUnlogged()
                 && !durable.store().hasAnythingOf(durable);
         durable.end("it was handed over to another process. Change it only through its methods");
         durable.store().claims().leave(durable);
@@ -325,7 +330,7 @@ final class Handover implements MovableObject, ObjectExtension {
         lock.lock();
         try {
             ended = true;
-            durable.doubt(why);
+            durable.context().fenceAndClose(why);
         } finally {
             lock.unlock();
         }
@@ -338,7 +343,7 @@ final class Handover implements MovableObject, ObjectExtension {
     /** Returns whether the object was closed for good, or its first recovery has failed. */
     boolean hasEnded() {
         Ownership own = ownership;
-        ObjectState state = durable.state();
+        ObjectState state = durable.context().state();
         boolean closed = state == ObjectState.CLOSED || state == ObjectState.FAILED;
         return ended || (closed && own != null && own == ownership);
     }

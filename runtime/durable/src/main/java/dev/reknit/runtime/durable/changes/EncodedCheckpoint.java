@@ -1,4 +1,4 @@
-package dev.reknit.runtime.durable.checkpoint;
+package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.encoding.GraphEncoding;

@@ -1,16 +1,18 @@
-package dev.reknit.runtime.durable.replica;
+package dev.reknit.runtime.durable.changes;
 
-/** Whether one replica was changed in a way that the others were not. For whoever has the object's lock, but for what says otherwise. */
+/**
+ * Tracks whether one replica has changes that the others lack. Guarded by the object's lock, unless stated otherwise.
+ */
 public final class ReplicaDrift {
     private volatile boolean strayed;
 
-    /** Whether other replicas have made the call that goes on. */
+    /** Whether the other replicas have made the running call, too. */
     private boolean repeated;
 
-    /** Whether it runs a call of the front, so that comparisons find what that call has changed. */
+    /** Whether this replica runs a call of the proxy, so that comparisons find the changes of that call. */
     private boolean leading;
 
-    /** Something was changed in this replica alone. Called by any thread. */
+    /** Notes a change of this replica alone. Called by any thread. */
     public void strayed() {
         if (!strayed) {
             strayed = true;
@@ -21,19 +23,19 @@ public final class ReplicaDrift {
         return strayed;
     }
 
-    /** The replicas have the same state. */
+    /** Notes that the replicas have the same state. */
     public void inLine() {
         strayed = false;
     }
 
-    /** A comparison has found a change. */
+    /** Notes a change that a comparison has found. */
     public void found() {
         if (!leading) {
             strayed();
         }
     }
 
-    /** A call has ended. */
+    /** Notes the end of a call. */
     public void committed(boolean changed) {
         if (changed && !repeated) {
             strayed();
@@ -41,15 +43,15 @@ public final class ReplicaDrift {
         repeated = false;
     }
 
-    void leads(boolean now) {
+    public void leads(boolean now) {
         leading = now;
     }
 
-    boolean leads() {
+    public boolean leads() {
         return leading;
     }
 
-    void repeated(boolean byOthers) {
+    public void repeated(boolean byOthers) {
         repeated = byOthers;
     }
 }

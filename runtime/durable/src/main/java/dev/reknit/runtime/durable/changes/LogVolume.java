@@ -1,4 +1,4 @@
-package dev.reknit.runtime.durable.checkpoint;
+package dev.reknit.runtime.durable.changes;
 
 /**
  * Compares the changes that one object has logged since its last checkpoint file with the size of its state. Both the
@@ -7,7 +7,7 @@ package dev.reknit.runtime.durable.checkpoint;
 public final class LogVolume {
     private static final long LIMIT = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
-    /** Each process that acquires an object of a shared store reads its whole log. */
+    /** Each process that acquires an object of a shared store reads its whole journal. */
     private static final long SHARED_LIMIT = 8 << 10;
 
     /** The memory that recovery needs for a record besides its changes. */
@@ -23,7 +23,7 @@ public final class LogVolume {
 
     private volatile long stateBytes;
 
-    /** The size of the last whole state in the log, if that is newer than the last file. */
+    /** The size of the last whole state in the journal, if that is newer than the last file. */
     private volatile long imageBytes;
 
     private long bytes;
@@ -39,7 +39,7 @@ public final class LogVolume {
         return imageBytes != 0 ? imageBytes : stateBytes;
     }
 
-    /** Notes a whole state in the log. */
+    /** Notes a whole state in the journal. */
     public void image(long size) {
         imageBytes = size;
     }
@@ -76,7 +76,7 @@ public final class LogVolume {
     }
 
     /** Returns whether a checkpoint is due, so that recovery fits into the heap. */
-    boolean needsCheckpoint(boolean isShared) {
+    public boolean needsCheckpoint(boolean isShared) {
         return bytes + records * RECORD_OVERHEAD > Math.max(isShared ? SHARED_LIMIT : LIMIT, stateBytes);
     }
 }

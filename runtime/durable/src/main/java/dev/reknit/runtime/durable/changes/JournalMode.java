@@ -1,0 +1,16 @@
+package dev.reknit.runtime.durable.changes;
+
+/** What change detection has to know about the way in which an object journals its calls. */
+public interface JournalMode {
+    /**
+     * Returns whether recovery may run calls again. Their results can then depend on more than the values in the state,
+     * such as the iteration order of a hash table.
+     */
+    boolean replaysCalls();
+
+    /** Returns how many journaled calls have returned since the object was constructed. */
+    long count();
+
+    /** A rollback has restored the entries of a hash table, but not their order. Called with the object's lock held. */
+    default void reordered(Object hashTable) {}
+}

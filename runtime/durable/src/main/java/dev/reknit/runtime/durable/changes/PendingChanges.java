@@ -1,0 +1,326 @@
+package dev.reknit.runtime.durable.changes;
+
+import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.collections.SpliceRecorder;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The known changes of one state, by how far they have been saved. All detection mechanisms report here. A changed part
+ * moves through these sets:
+ *
+ * <pre>
+ *            committed                takeForFile
+ *  changed ------------&gt; logged ------------------------&gt; in a file
+ *     |    takeForFile                fileAdopted             ^
+ *     +----------------&gt; underWay ----------------------------+
+ * </pre>
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>{@code changed} and {@code underWay} have all known changes since the {@link Baseline}. A journal record has both.
+ *   <li>{@code changed} and {@code logged} have all known changes since the last file was encoded. The next file has
+ *       both, since files build on files alone.
+ *   <li>{@code underWay} is empty unless a file has changes that the journal lacks, and is not known to be durable.
+ *   <li>After a failed write, all parts that it had are {@code changed} or unsaved again.
+ *   <li>If changes are not known, a set stands for all parts, and the whole state is written.
+ * </ul>
+ *
+ * <p>Guarded by the object's lock, unless stated otherwise.
+ */
+public final class PendingChanges {
+    private static final AtomicReferenceFieldUpdater<PendingChanges, Unlogged> UNLOGGED =
+            AtomicReferenceFieldUpdater.newUpdater(PendingChanges.class, Unlogged.class, "unlogged");
+
+    /** Where the changes are that no journaled call has made, and that no journal record has. */
+    private enum Unlogged {
+        /** There are none: recovery reaches the state in memory. */
+        NONE,
+
+        /** All are in the checkpoint file that is being written, and that may still fail. */
+        IN_PENDING_FILE,
+
+        /** Some are only in memory. Any thread may set this. */
+        IN_MEMORY
+    }
+
+    /** How the state relates to the checkpoint file that was encoded last. */
+    private enum LastFile {
+        CURRENT,
+        STALE
+    }
+
+    private final Keeper keeper;
+    private final StateBinding binding;
+    private final Baseline baseline = new Baseline();
+    private final OutsideWrites outsideWrites = new OutsideWrites();
+    private final ReplicaDrift drift = new ReplicaDrift();
+
+    /** Callbacks are kept, so that a commit allocates none. */
+    final Consumer<Object> found = this::found;
+
+    final Consumer<Object> foundOutside = this::foundOutside;
+    private final BiConsumer<Object, @Nullable Object> reportedKey = this::addKey;
+
+    /** Stands for all parts until the first save: single parts would keep an abandoned object reachable. */
+    private ChangedParts changed = ChangedParts.everything();
+
+    private ChangedParts logged = ChangedParts.nothing();
+    private ChangedParts underWay = ChangedParts.nothing();
+
+    private volatile Unlogged unlogged = Unlogged.NONE;
+    private volatile LastFile lastFile = LastFile.CURRENT;
+
+    PendingChanges(Keeper keeper, StateBinding binding) {
+        this.keeper = keeper;
+        this.binding = binding;
+    }
+
+    // ---- reports
+
+    /** Adds a part that was changed, but not by a call on this object; notifies other objects that may have it. */
+    public void found(Object part) {
+        if (!(part instanceof Marked) && !changed.has(part)) {
+            keeper.notifyOthers(part);
+        }
+        foundShared(part);
+    }
+
+    /** As {@link #found(Object)}, for a change that the other objects already know of. */
+    void foundShared(Object part) {
+        SpliceRecorder.distrust(part);
+        drift.found();
+        changed.changed(part);
+        markUnlogged();
+    }
+
+    /** As {@link #found(Object)}, and notifies the listener. For callers that do not save the state next. */
+    void foundOutside(Object part) {
+        found(part);
+        binding.listener().changedOutside();
+    }
+
+    /** As {@link #found(Object)}, for one key of a map or one element of a set. */
+    void found(Object collection, @Nullable Object key) {
+        if (!changed.has(collection, key)) {
+            drift.found();
+            addKey(collection, key);
+        }
+    }
+
+    private void addKey(Object collection, @Nullable Object key) {
+        changed.changed(collection, key);
+        markUnlogged();
+    }
+
+    /** Takes the writes that other threads have queued, except those to {@linkplain SharedParts shared parts}. */
+    void drainOutsideWrites() {
+        if (outsideWrites.takeUnknown()) {
+            changedAnything();
+            markFileStale();
+        }
+        outsideWrites.drain(found, reportedKey);
+    }
+
+    /** Notes that the changed parts are not known. */
+    public void changedAnything() {
+        changed = ChangedParts.everything();
+    }
+
+    /** Notes that the object has got a whole new state, or one that may differ from the journal in any part. */
+    public void replaced() {
+        drift.strayed();
+        changedAnything();
+        markUnlogged();
+    }
+
+    /** Adds parts that a rollback has restored after they were committed. */
+    public void restored(ChangedParts parts) {
+        changed.add(parts);
+        markUnlogged();
+    }
+
+    /** Notes that an atomic unit has changed the state. */
+    public void changedInUnit() {
+        drift.strayed();
+        markFileStale();
+    }
+
+    /** Notes that a call on another object has rolled back changes of this one. Called by any thread. */
+    public void rolledBack() {
+        if (baseline.isProvisional()) {
+            outsideWrites.addUnknown();
+        }
+    }
+
+    /** Notes that the journal has lost changes that cannot be named. Called by any thread. */
+    public void lostUnknown() {
+        unlogged = Unlogged.IN_MEMORY;
+        outsideWrites.addUnknown();
+    }
+
+    /** Notes a change that the next checkpoint file must have. */
+    public void markFileStale() {
+        // Every call gets here, and a volatile write costs as much as a lock.
+        if (lastFile != LastFile.STALE) {
+            lastFile = LastFile.STALE;
+        }
+    }
+
+    /** Notes a change that the journal lacks, too. */
+    public void markUnlogged() {
+        markFileStale();
+        markPossiblyUnlogged();
+    }
+
+    /** Notes that the journal may lack a change, which the next record will show. */
+    void markPossiblyUnlogged() {
+        if (unlogged != Unlogged.IN_MEMORY) {
+            unlogged = Unlogged.IN_MEMORY;
+        }
+    }
+
+    /**
+     * Notes that a part is as it was last encoded. If that was for the file under way, the file may have a change that
+     * nothing has detected.
+     */
+    void foundUnchanged(Object part) {
+        if (underWay.has(part)) {
+            UNLOGGED.compareAndSet(this, Unlogged.NONE, Unlogged.IN_PENDING_FILE);
+        }
+    }
+
+    // ---- queries
+
+    /** Returns whether a change is known that neither the journal nor a durable file has. Called by any thread. */
+    public boolean hasUnlogged() {
+        return unlogged != Unlogged.NONE || !outsideWrites.isEmpty();
+    }
+
+    /** Returns whether the state may have parts that were never saved. */
+    public boolean mayHaveNewParts() {
+        return !changed.isEmpty() || !underWay.isEmpty() || !outsideWrites.isEmpty();
+    }
+
+    /** Returns whether a change is known since the last file was encoded. Called by any thread. */
+    boolean isFileStale() {
+        return lastFile == LastFile.STALE;
+    }
+
+    /** Returns whether a checkpoint is known to be needed, and will have the whole state. */
+    boolean isAllChanged() {
+        return outsideWrites.hasUnknown() || (isFileStale() && !changed.isKnown());
+    }
+
+    /** Returns whether a checkpoint is known to be needed, and will have a part. */
+    boolean isKnownToBeChanged(Object part) {
+        return (isFileStale() || baseline.isSaved()) && changed.has(part);
+    }
+
+    /** Returns whether a part is known to have changed since the last file was encoded. */
+    boolean isChangedSinceFile(Object part) {
+        return changed.has(part) || logged.has(part);
+    }
+
+    /** Returns the changes that are saved nowhere. */
+    public ChangedParts changed() {
+        return changed;
+    }
+
+    /** Returns the changes that only the journal has. */
+    ChangedParts logged() {
+        return logged;
+    }
+
+    /** Returns the changes that only the file has that is being written. */
+    public ChangedParts underWay() {
+        return underWay;
+    }
+
+    public Baseline baseline() {
+        return baseline;
+    }
+
+    OutsideWrites outsideWrites() {
+        return outsideWrites;
+    }
+
+    ReplicaDrift drift() {
+        return drift;
+    }
+
+    // ---- transitions
+
+    /** Starts from a recovered state; {@code inJournal} if the newest file has an older one. */
+    void recoveredAt(long position, boolean inJournal) {
+        baseline.moveTo(position);
+        changed = ChangedParts.nothing();
+        if (inJournal) {
+            logged = ChangedParts.everything();
+        }
+    }
+
+    /** Notes that the journal has the changes that seemed to be only in memory. */
+    void forgetUnlogged() {
+        UNLOGGED.compareAndSet(this, Unlogged.IN_MEMORY, Unlogged.NONE);
+    }
+
+    /** Stops listing the logged parts, so that the next file has the whole state. */
+    void forgetLoggedParts() {
+        if (logged.isKnown()) {
+            logged = ChangedParts.everything();
+        }
+    }
+
+    /** Notes a journal record with all changes, for which the given objects were encoded. */
+    void committed(List<Object> encoded) {
+        logged.add(changed);
+        logged.add(encoded);
+        changed.clear();
+        if (!underWay.isEmpty()) {
+            underWay = ChangedParts.nothing(); // Not cleared: the task that writes the file may have the same set.
+        }
+        if (unlogged != Unlogged.NONE) {
+            unlogged = Unlogged.NONE;
+        }
+        baseline.setProvisional(binding.object().hasUncompensatedChanges());
+    }
+
+    /** Returns the changes since the last file, and starts to collect those for the file after this one. */
+    ChangedParts takeForFile() {
+        ChangedParts taken = logged.merge(changed);
+        underWay = changed;
+        logged = ChangedParts.nothing();
+        changed = ChangedParts.nothing();
+        unlogged = unlogged == Unlogged.IN_MEMORY ? Unlogged.IN_PENDING_FILE : Unlogged.NONE;
+        lastFile = LastFile.CURRENT;
+        baseline.fileEncoded();
+        baseline.setProvisional(binding.object().hasUncompensatedChanges());
+        return taken;
+    }
+
+    /** Notes that the file under way has the whole state. */
+    void allUnderWay() {
+        underWay = ChangedParts.everything();
+    }
+
+    /** Notes that the file under way is durable. */
+    void fileAdopted() {
+        underWay = ChangedParts.nothing();
+        UNLOGGED.compareAndSet(this, Unlogged.IN_PENDING_FILE, Unlogged.NONE);
+    }
+
+    /** Returns the contents of a file that was not written to the changes. */
+    void fileFailed(ChangedParts taken, List<Object> encoded) {
+        changed.add(taken);
+        changed.add(encoded);
+        underWay = ChangedParts.nothing();
+        UNLOGGED.compareAndSet(this, Unlogged.IN_PENDING_FILE, Unlogged.IN_MEMORY);
+        markFileStale();
+    }
+}

@@ -1,0 +1,48 @@
+package dev.reknit.runtime.durable.changes;
+
+import dev.reknit.runtime.durable.context.ObjectContext;
+
+/**
+ * Ties a state to the durable object that it belongs to. This is no constant, because a replica takes its state along
+ * when it is promoted. Read by any thread.
+ */
+final class StateBinding {
+    private volatile ObjectContext object;
+    private volatile JournalMode mode;
+    private volatile ChangeListener listener;
+
+    /** Whether the object has got another state. */
+    private volatile boolean retired;
+
+    StateBinding(ObjectContext object, JournalMode mode, ChangeListener listener) {
+        this.object = object;
+        this.mode = mode;
+        this.listener = listener;
+    }
+
+    void moveTo(ObjectContext newObject, JournalMode newMode, ChangeListener newListener) {
+        object = newObject;
+        mode = newMode;
+        listener = newListener;
+    }
+
+    ObjectContext object() {
+        return object;
+    }
+
+    JournalMode mode() {
+        return mode;
+    }
+
+    ChangeListener listener() {
+        return listener;
+    }
+
+    void retire() {
+        retired = true;
+    }
+
+    boolean isRetired() {
+        return retired;
+    }
+}

@@ -1,0 +1,453 @@
+package dev.reknit.runtime.durable.changes;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.encoding.Elements;
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.state.HeldLocks;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.TrackedCollection;
+import dev.reknit.runtime.state.UndoLog;
+import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The untracked parts of one state that callers hold: arrays, dates, library collections and the like. They cannot report
+ * a write, so they are compared. Parts are held weakly, and the oldest are dropped at these limits:
+ *
+ * <table class="striped">
+ *   <caption>Limits</caption>
+ *   <tr><th>the part was</th><th>always checked by</th><th>afterwards, while among the last</th></tr>
+ *   <tr><td>read from the state, or returned</td><td>the next call</td><td>{@value #MAX_HANDED_OUT}</td></tr>
+ *   <tr><td>passed to a call</td><td>the next call</td>
+ *       <td>{@value #MAX_ARGUMENTS}, of up to {@value #MAX_ARGUMENT_BYTES} bytes in all</td></tr>
+ *   <tr><td>either, by a thread that is or will be in an atomic unit</td><td>that unit</td>
+ *       <td>{@value #MAX_PER_THREAD} before the unit</td></tr>
+ * </table>
+ *
+ * <p>Only a checkpoint finds the change of a dropped part. Guarded by the object's lock, unless stated otherwise.
+ */
+public final class WatchList {
+    private static final int MAX_HANDED_OUT = 64;
+    private static final int MAX_ARGUMENTS = 8;
+    private static final int MAX_ARGUMENT_BYTES = 1 << 10;
+    private static final int MAX_PER_THREAD = 16;
+
+    /** A larger part takes too long to compare before each call. */
+    private static final int MAX_ELEMENTS = 1 << 16;
+
+    /** Limits the warnings about changes that were found late, since each one searches the whole state. */
+    private static final int MAX_SEARCHES = 3;
+
+    /** An untracked part does not show its owner, so an atomic unit looks that up here. */
+    private static final ThreadLocal<Deque<HeldEntry>> HELD_BY_THREAD = new ThreadLocal<>();
+
+    private final ObjectTable table;
+    private final StateBinding binding;
+    private final Consumer<Object> addArgument = this::addArgument;
+
+    /** The oldest first; has duplicates until it is compacted. Guarded by itself. */
+    private final Deque<Entry> handedOut = new ArrayDeque<>(0);
+
+    private int compactAt = MAX_HANDED_OUT;
+
+    /** The last of {@link #handedOut}, or null if that is empty. */
+    private volatile @Nullable Entry newest;
+
+    /** The oldest first. The table has no fingerprints of these, since they need not be in the state. */
+    private final Deque<Entry> arguments = new ArrayDeque<>(0);
+
+    /** Objects without a number that calls have copied, and may have added to the state. By identity. */
+    private @Nullable Cache<Object, Boolean> candidates;
+
+    /** Whether another thread has read a part during a call, on whose behalf it may be working. */
+    private volatile boolean readDuringCall;
+
+    private boolean suspended;
+    private boolean reportedLarge;
+    private int searches;
+
+    private static class Entry extends WeakReference<Object> {
+        private long fingerprint;
+        private int bytes;
+
+        Entry(Object part) {
+            super(part);
+        }
+
+        /** Takes a new fingerprint, and returns whether it differs from the previous one. */
+        final boolean refresh(Object part, ObjectTable table) {
+            long before = fingerprint;
+            fingerprint = table.print(part);
+            bytes = table.printedBytes();
+            return fingerprint != before;
+        }
+    }
+
+    private static final class HeldEntry extends WeakReference<Object> {
+        private final WeakReference<Keeper> owner;
+
+        HeldEntry(Object part, Keeper owner) {
+            super(part);
+            this.owner = new WeakReference<>(owner);
+        }
+    }
+
+    WatchList(ObjectTable table, StateBinding binding) {
+        this.table = table;
+        this.binding = binding;
+    }
+
+    // ---- adding
+
+    /** Adds a part that code outside of calls has read from the state. Called by any thread. */
+    void addRead(Object part) {
+        InstanceLock lock = binding.object().lock();
+        boolean hasLock = lock.isHeldByCurrentThread();
+        if (!UndoLog.isPaused() && !(hasLock && suspended)) {
+            addHandedOut(part);
+            if (!hasLock) {
+                if (!readDuringCall && lock.isLocked()) {
+                    readDuringCall = true;
+                }
+                heldByCaller(part);
+            }
+        }
+    }
+
+    /** Adds the result of a call. */
+    public void addResult(Object part) {
+        addHandedOut(part);
+        heldByCaller(part);
+    }
+
+    /** Adds an argument of a journaled call that has ended, if it is untracked: the call may have stored it. */
+    void addArgument(Object argument) {
+        if (!(argument instanceof TrackedCollection) && table.changesUnnoticed(argument)) {
+            Entry entry = new Entry(argument);
+            entry.refresh(argument, table);
+            arguments.add(entry);
+            heldByCaller(argument);
+        }
+    }
+
+    /** Adds the new parts of a commit, since they may have been arguments. */
+    public void addNewParts(EncodedCheckpoint changes) {
+        if (table.compares()) {
+            if (!suspended) {
+                changes.encoding().forEachNew(addArgument);
+            }
+            table.letGo();
+        }
+        if (hasHandedOut()) {
+            dropUnknown();
+        }
+    }
+
+    private void addHandedOut(Object part) {
+        Entry last = newest;
+        if (last != null && last.refersTo(part)) {
+            return;
+        }
+        synchronized (handedOut) {
+            Entry entry = new Entry(part);
+            handedOut.add(entry);
+            newest = entry;
+            if (handedOut.size() > compactAt) {
+                compact(identitySet());
+                compactAt = Math.max(MAX_HANDED_OUT, 2 * handedOut.size());
+            }
+        }
+    }
+
+    private void heldByCaller(Object part) {
+        Deque<HeldEntry> held = HELD_BY_THREAD.get();
+        if (held == null) {
+            held = new ArrayDeque<>();
+            HELD_BY_THREAD.set(held);
+        }
+        if (held.isEmpty() || !held.getLast().refersTo(part)) {
+            while (held.size() >= MAX_PER_THREAD && HeldLocks.current() == null) {
+                held.remove();
+            }
+            held.add(new HeldEntry(part, table.keeper()));
+        }
+        binding.listener().partWatched();
+    }
+
+    /** Runs code that saves or compares the state. The parts that it reads must not displace those that callers hold. */
+    public boolean suspend(BooleanSupplier reading) {
+        boolean before = suspended;
+        suspended = true;
+        try {
+            return reading.getAsBoolean();
+        } finally {
+            suspended = before;
+        }
+    }
+
+    // ---- comparing
+
+    /** Notes that a call may have changed an object, so that the change does not count as one from outside. */
+    void changedByCall(Object object) {
+        if (arguments.isEmpty()) {
+            return;
+        }
+        Iterator<Entry> all = arguments.iterator();
+        for (int i = 0; i < MAX_ARGUMENTS && all.hasNext(); i++) {
+            Entry each = all.next();
+            if (each.refersTo(object)) {
+                each.refresh(object, table);
+            }
+        }
+    }
+
+    /**
+     * Passes on the arguments that have changed.
+     *
+     * @param byCall whether a call compares, after which the limits apply
+     */
+    void compareArguments(boolean byCall, Consumer<Object> changed) {
+        if (arguments.isEmpty()) {
+            return;
+        }
+        for (Entry each : arguments) {
+            Object part = each.get();
+            if (part != null && each.refresh(part, table)) {
+                changed.accept(part);
+            }
+        }
+        if (byCall) {
+            trim(arguments, MAX_ARGUMENTS, MAX_ARGUMENT_BYTES);
+        }
+    }
+
+    /**
+     * Compares the parts that were handed out, and the untracked parts in them.
+     *
+     * @param byCall whether a call compares, after which the limits apply
+     * @return whether one of them was never saved, so that there is nothing to compare it with
+     */
+    boolean compareHandedOut(boolean byCall, Consumer<Object> changed, Consumer<Object> unchanged) {
+        boolean withLarge = byCall && readDuringCall;
+        if (withLarge) {
+            readDuringCall = false;
+        }
+        boolean[] anyNew = {false};
+        forEachHandedOut(byCall, each -> {
+            if (!table.isKnown(each)) {
+                anyNew[0] |= table.changesUnnoticed(each);
+            } else if (!withLarge && isLarge(each)) {
+                reportLarge(each);
+            } else {
+                (table.isChanged(each, false) ? changed : unchanged).accept(each);
+            }
+        });
+        return anyNew[0];
+    }
+
+    private void forEachHandedOut(boolean trims, Consumer<Object> to) {
+        Set<Object> seen = identitySet();
+        Deque<Object> parts;
+        synchronized (handedOut) {
+            compact(seen);
+            parts = new ArrayDeque<>(handedOut.size());
+            for (Entry each : handedOut) {
+                Object part = each.get();
+                if (part != null) {
+                    parts.add(part);
+                }
+            }
+            if (trims) {
+                trim(handedOut, MAX_HANDED_OUT, 0);
+            }
+            newest = handedOut.peekLast();
+        }
+        walk(parts, seen, table, to);
+    }
+
+    /** Passes on a part and the untracked parts in it. */
+    public static void forEachWithin(Object part, ObjectTable table, Consumer<Object> to) {
+        Set<Object> seen = identitySet();
+        seen.add(part);
+        walk(new ArrayDeque<>(seen), seen, table, to);
+    }
+
+    private static void walk(Deque<Object> ahead, Set<Object> seen, ObjectTable table, Consumer<Object> to) {
+        Consumer<Object> follow = inner -> {
+            if (seen.add(inner)) {
+                ahead.add(inner);
+            }
+        };
+        for (Object next = ahead.poll(); next != null; next = ahead.poll()) {
+            to.accept(next);
+            table.forEachCompared(next, follow);
+        }
+    }
+
+    /** Returns whether a part takes too long to compare before each call. */
+    static boolean isLarge(Object part) {
+        return !(part instanceof TrackedCollection) && Elements.count(part) > MAX_ELEMENTS;
+    }
+
+    boolean hasHandedOut() {
+        return newest != null;
+    }
+
+    public boolean isEmpty() {
+        return !hasHandedOut() && arguments.isEmpty();
+    }
+
+    /** Returns whether this thread holds parts of any state. */
+    public static boolean isAnyHeldByThread() {
+        return HELD_BY_THREAD.get() != null;
+    }
+
+    /** Passes on the parts that this thread holds, with the keepers of their states. Drops them, unless that throws. */
+    public static void drainHeldByThread(BiConsumer<Object, Keeper> to) {
+        Deque<HeldEntry> held = HELD_BY_THREAD.get();
+        if (held != null) {
+            for (HeldEntry each : List.copyOf(held)) {
+                Object part = each.get();
+                Keeper owner = each.owner.get();
+                if (part != null && owner != null) {
+                    to.accept(part, owner);
+                }
+            }
+            HELD_BY_THREAD.remove();
+        }
+    }
+
+    // ---- dropping
+
+    /** Drops the objects that were handed out, but that the last encoding has not met: they are not in the state. */
+    public void dropUnknown() {
+        synchronized (handedOut) {
+            handedOut.removeIf(each -> {
+                Object part = each.get();
+                return part == null || !table.isKnown(part);
+            });
+            newest = handedOut.peekLast();
+        }
+    }
+
+    /** Keeps the newest entry of each part that is still reachable, and adds those parts to an empty set. */
+    private void compact(Set<Object> seen) {
+        for (int i = handedOut.size(); i > 0; i--) {
+            Entry each = handedOut.removeLast();
+            Object part = each.get();
+            if (part != null && seen.add(part)) {
+                handedOut.addFirst(each);
+            }
+        }
+    }
+
+    /** Keeps the newest entries that fit into the limits. */
+    private static void trim(Deque<Entry> entries, int maxCount, long maxBytes) {
+        int count = 0;
+        long bytes = 0;
+        for (int i = entries.size(); i > 0; i--) {
+            Entry each = entries.removeLast();
+            if (!each.refersTo(null) && count < maxCount && bytes + each.bytes <= maxBytes) {
+                entries.addFirst(each);
+                count++;
+                bytes += each.bytes;
+            }
+        }
+    }
+
+    private static Set<Object> identitySet() {
+        return Collections.newSetFromMap(new IdentityHashMap<>());
+    }
+
+    // ---- objects that may be parts
+
+    void addCandidate(Object object) {
+        if (candidates == null) {
+            candidates = Caffeine.newBuilder().weakKeys().build();
+        }
+        candidates.put(object, true);
+    }
+
+    /** Notes that an encoding has numbered those candidates that are in the state. */
+    void dropCandidates() {
+        candidates = null;
+    }
+
+    /** Returns whether a caller may hold an untracked part. */
+    public boolean mayBeAnyHeld() {
+        return table.compares() || candidates != null || !isEmpty();
+    }
+
+    /** Returns whether an object may be a part of the state. */
+    public boolean mayBePart(Object object) {
+        return (object instanceof Marked marked && table.keeper().keeps(marked))
+                || table.isKnown(object)
+                || (candidates != null && candidates.getIfPresent(object) != null);
+    }
+
+    // ---- warnings
+
+    private void reportLarge(Object part) {
+        ObjectContext owner = binding.object();
+        if (!reportedLarge
+                && owner.store().isFirst(List.of(WatchList.class, owner.type().type(), part.getClass()))) {
+            owner.store()
+                    .report(
+                            StoreCode.LARGE_OBJECT_UNTRACKED,
+                            owner,
+                            part.getClass().getTypeName(),
+                            MAX_ELEMENTS);
+        }
+        reportedLarge = true;
+    }
+
+    /** Returns a receiver for the changes that a checkpoint finds, which warns of those that no call would have found. */
+    Consumer<Object> lateChangeReporter() {
+        if (searches == MAX_SEARCHES || table.comparesLittle()) {
+            return any -> {};
+        }
+        Set<Object> watched = identitySet();
+        return part -> {
+            if (searches == MAX_SEARCHES) {
+                return;
+            }
+            if (watched.isEmpty()) {
+                arguments.forEach(each -> watched.add(each.get()));
+                forEachHandedOut(false, watched::add);
+            }
+            if (!watched.contains(part)) {
+                searches++;
+                reportLate(part);
+            }
+        };
+    }
+
+    private void reportLate(Object part) {
+        ObjectContext owner = binding.object();
+        Object self = owner.object();
+        if (self != null
+                && table.reaches(self, part)
+                && owner.store().isFirst(List.of(owner.type().type(), part.getClass()))) {
+            owner.store()
+                    .report(
+                            StoreCode.CHANGE_DETECTED_LATE,
+                            owner,
+                            part.getClass().getTypeName());
+        }
+    }
+}

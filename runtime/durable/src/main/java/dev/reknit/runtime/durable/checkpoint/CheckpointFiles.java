@@ -1,0 +1,55 @@
+package dev.reknit.runtime.durable.checkpoint;
+
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.StoreContext;
+import dev.reknit.runtime.durable.context.StoreExtension;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the store's index and directory of one object's checkpoint files, and prunes them. For the checkpoint writer. */
+final class CheckpointFiles {
+    private final ObjectContext object;
+    private final Runnable pruneJournal;
+
+    /** The oldest file when the journal was last pruned for this object. */
+    private @Nullable StoredCheckpoint prunedFor;
+
+    CheckpointFiles(ObjectContext object, Runnable pruneJournal) {
+        this.object = object;
+        this.pruneJournal = pruneJournal;
+    }
+
+    void add(StoredCheckpoint file) {
+        object.store().checkpointIndex().add(file);
+        object.store().extensions().forEach(StoreExtension::checkpointed);
+    }
+
+    /** Appends the list of the object's files to the journal, and returns its position, which may not be durable yet. */
+    long appendList(StoredCheckpoint newest) {
+        StoreContext store = object.store();
+        return store.contents()
+                .directory()
+                .enter(
+                        store.store(),
+                        object.identity(),
+                        newest.header().number(),
+                        store.checkpointIndex().of(object.identity()));
+    }
+
+    /** Deletes the files beyond those to keep. If the oldest is another one then, the journal is pruned, too. */
+    void prune() {
+        StoreContext store = object.store();
+        for (StoredCheckpoint each : store.checkpointIndex()
+                .dropBeyond(object.identity(), object.type().keep())) {
+            store.store().deleteSnapshot(each.snapshot());
+        }
+        StoredCheckpoint oldest = store.checkpointIndex().oldest(object.identity());
+        if (oldest != prunedFor) {
+            if (oldest != null) {
+                object.log().forgetBefore(oldest.position());
+            }
+            pruneJournal.run();
+            prunedFor = oldest;
+        }
+    }
+}

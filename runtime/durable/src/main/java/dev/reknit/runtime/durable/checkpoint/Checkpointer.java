@@ -1,0 +1,218 @@
+package dev.reknit.runtime.durable.checkpoint;
+
+import dev.reknit.runtime.durable.changes.ChangeListener;
+import dev.reknit.runtime.durable.commit.CallJournal;
+import dev.reknit.runtime.durable.context.CheckpointWriter;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.ObjectState;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
+import dev.reknit.runtime.state.UndoLog;
+import java.lang.ref.Reference;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sees that the changes of one durable object get into checkpoints. Every change is reported here, and every checkpoint
+ * is requested here: by the {@link Triggers} (number of calls, interval, size of the journal), by the {@link UnsavedPin}
+ * (an idle object with unlogged changes), or by the layers above. A {@link CheckpointTask} writes it.
+ *
+ * <p>While the object has changes that the store lacks, the pin or a trigger keeps it reachable. Thread-safe, unless
+ * stated otherwise.
+ */
+public final class Checkpointer implements ChangeListener, CheckpointRequests {
+    /** Up to this number of records, a released object is recovered from the journal in negligible time. */
+    private static final long FAR_BEHIND = 1_000;
+
+    private final ObjectContext object;
+    private final CallJournal journal;
+    private final Triggers triggers;
+    private final UnsavedPin pin;
+    private final CheckpointFiles files;
+
+    /** The checkpoint that was requested last. */
+    private volatile @Nullable CompletableFuture<?> requested;
+
+    /** Whether a call has changed the object since it was recovered. Written with its lock held. */
+    private boolean used;
+
+    /**
+     * Creates the checkpointer and the journal of an object.
+     *
+     * @param pruneJournal prunes the store's journal, after the object has come to need less of it
+     */
+    public Checkpointer(ObjectContext object, CallJournal.Factory mode, Runnable pruneJournal) {
+        this.object = object;
+        this.journal = mode.create(object, this);
+        this.triggers = new Triggers(object, this);
+        this.pin = new UnsavedPin(journal, this);
+        this.files = new CheckpointFiles(object, pruneJournal);
+    }
+
+    public CallJournal journal() {
+        return journal;
+    }
+
+    // ---- changes
+
+    /** Notes that a call has changed the object. The caller holds its lock. */
+    public void changedByCall() {
+        boolean isUnlogged = journal.unsaved().pending().hasUnlogged();
+        if (isUnlogged) {
+            object.measures().changed();
+        } else {
+            object.measures().logged();
+        }
+        if (object.isReady()) {
+            used = true;
+            trigger(true);
+        } else if (object.state() == ObjectState.CLOSED && isUnlogged) {
+            object.store().reportLateChange(object);
+        }
+    }
+
+    /** Notes that an atomic unit has committed a change. The caller holds the object's lock. */
+    public void changedByUnit() {
+        object.measures().changed();
+        used = true;
+        trigger(true);
+    }
+
+    @Override
+    public void changedOutside() {
+        object.measures().changed();
+        if (object.isReady()) {
+            trigger(false);
+        } else if (object.state() == ObjectState.CLOSED) {
+            object.store().reportLateChange(object);
+        }
+    }
+
+    /** Does not throw, even without a thread or memory for a timer: the change itself has succeeded. */
+    private void trigger(boolean byCall) {
+        try {
+            if (journal.unsaved().pending().hasUnlogged()) {
+                pin.changed();
+                if (object.store().isEnding()) {
+                    triggers.exiting();
+                }
+            }
+            if (byCall) {
+                triggers.changedByCall(journal.needsFile());
+            } else {
+                triggers.changed();
+            }
+        } catch (Throwable failure) {
+            object.store().failed(object, failure);
+        }
+    }
+
+    @Override
+    public void partWatched() {
+        pin.partWatched();
+    }
+
+    @Override
+    public void rolledBackByAnother() {
+        journal.commitRestoredParts();
+    }
+
+    @Override
+    public void checkpointNeeded() {
+        var unused = request(CheckpointReason.LEFT_ALONE, false);
+    }
+
+    @Override
+    public boolean isPacked() {
+        return LogCheckpoint.isPacked(journal);
+    }
+
+    /** Returns whether a call has changed the object, or a journaled one has returned. */
+    public boolean isUsed() {
+        return used || journal.count() > 0;
+    }
+
+    // ---- checkpoints
+
+    @Override
+    public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean needed) {
+        Object self = object.object();
+        if (self == null || (!needed && !used && object.store().store().isStandby())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<@Nullable Void> written = object.store().writer().submit(object, task(self, reason, needed));
+        requested = written;
+        return written;
+    }
+
+    /** Writes a checkpoint of the changes within another task of the checkpoint writer. */
+    public void writeNow(Object self, CheckpointReason reason) {
+        object.store().writer().run(object, task(self, reason, false));
+    }
+
+    private Runnable task(Object self, CheckpointReason reason, boolean needed) {
+        return () -> {
+            new CheckpointTask(journal, triggers, pin, files, reason, needed).run();
+            Reference.reachabilityFence(self);
+        };
+    }
+
+    @Override
+    public boolean isRequested() {
+        CompletableFuture<?> last = requested;
+        return last != null && !last.isDone() && !object.store().writer().isThisThread();
+    }
+
+    /** Logs the changes of a packed object on this thread, unless it would have to wait; returns whether it did. */
+    public boolean tryLogNow() {
+        if (UndoLog.current() != null
+                || isRequested()
+                || object.lock().isHeldByCurrentThread()
+                || !object.lock().tryLock()) {
+            return false;
+        }
+        try {
+            return object.isReady()
+                    && LogCheckpoint.replacesFile(journal, CheckpointReason.RELEASED, false)
+                    && LogCheckpoint.write(journal, triggers, pin, true);
+        } finally {
+            object.lock().unlock();
+        }
+    }
+
+    /**
+     * Makes all changes durable, because the object is about to be released.
+     *
+     * @throws RuntimeException the reason why it cannot be saved
+     */
+    public void saveForRelease() {
+        if (tryLogNow()) {
+            journal.awaitDurable();
+        } else if (object.isReady()
+                && (pin.isPinned()
+                        || journal.unsaved().mayHaveChanged()
+                        || isFarBehind()
+                        || isRequested()
+                        || journal.unsaved().auditFindsChanges(true))) {
+            CheckpointWriter.join(request(CheckpointReason.RELEASED, false));
+        }
+    }
+
+    /** Returns whether the next object with this identity would have to read much of the journal. */
+    private boolean isFarBehind() {
+        StoredCheckpoint newest = journal.newestFile();
+        return object.log().last() - (newest == null ? 0 : newest.position()) > FAR_BEHIND
+                && object.measures().changes() > 0;
+    }
+
+    /** Saves the changes that pin the object, and waits for that; returns whether it can now be garbage collected. */
+    public boolean unpin() {
+        return pin.saveNow();
+    }
+
+    /** Cancels all timers, and unpins the object, which is not saved from now on. */
+    public void stop() {
+        triggers.stop();
+        pin.close();
+        journal.unsaved().close();
+    }
+}

@@ -1,0 +1,247 @@
+package dev.reknit.runtime.durable.checkpoint;
+
+import dev.reknit.runtime.durable.CheckpointStatus;
+import dev.reknit.runtime.durable.changes.WatchList;
+import dev.reknit.runtime.durable.commit.CallJournal;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.time.Clock;
+import dev.reknit.runtime.time.Scheduler.Cancellable;
+import java.lang.ref.Reference;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps an object reachable while it has changes that neither the journal nor a checkpoint has, so that the garbage
+ * collector cannot lose them. An abandoned object gets no calls. So one that has been idle for some seconds is saved and
+ * unpinned, and one that is in use is not. An object with a checkpoint interval is left to the {@link Triggers}.
+ *
+ * <p>It is also pinned while it <i>may</i> have such changes: after a caller got a {@linkplain WatchList watched part},
+ * until that was compared. Thread-safe.
+ */
+final class UnsavedPin {
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    /** The delay is at least this multiple of the cost of the last checkpoint or comparison. */
+    private static final long COST_FACTOR = 50;
+
+    private static final long MAX_WAIT_SECONDS = 30;
+
+    /** The first comparison may come after the caller has got a part, but before it changes it. */
+    private static final int COMPARISONS = 2;
+
+    private final ObjectContext object;
+    private final CallJournal journal;
+    private final CheckpointRequests requests;
+
+    /** The object while it is pinned. Calls read this and the next three fields without the monitor. */
+    private volatile @Nullable Object pinned;
+
+    private volatile int comparisonsLeft;
+    private volatile long comparisonNanos;
+
+    /** Whether it is pinned only for watched parts, and no change was reported since. */
+    private volatile boolean isUnchanged;
+
+    private @Nullable Cancellable timer;
+
+    /** The object is idle if its count of changes still has this value when the timer fires. */
+    private long changes;
+
+    private boolean closed;
+
+    UnsavedPin(CallJournal journal, CheckpointRequests requests) {
+        this.object = journal.object();
+        this.journal = journal;
+        this.requests = requests;
+    }
+
+    /** Pins the object for a change that no journal record has. Does not block. */
+    void changed() {
+        if (pinned == null || isUnchanged) {
+            pinChanged();
+        }
+    }
+
+    /** Getting a part and changing it count as one use of the object, after which it may be idle. */
+    private synchronized void pinChanged() {
+        isUnchanged = false;
+        changes = object.measures().changes();
+        pin();
+    }
+
+    /** Pins the object until the watched parts were compared. Neither blocks nor throws. */
+    void partWatched() {
+        if (comparisonsLeft < COMPARISONS && object.saves()) {
+            try {
+                pinWatched();
+            } catch (Throwable noTimer) {
+                object.store().failed(object, noTimer);
+            }
+        }
+    }
+
+    private synchronized void pinWatched() {
+        comparisonsLeft = COMPARISONS;
+        isUnchanged |= pinned == null;
+        pin();
+    }
+
+    private synchronized void pin() {
+        pinned = closed ? null : object.object();
+        if (pinned != null) {
+            object.store().pins().add(this);
+            scheduleIfDue(IDLE_NANOS);
+        }
+    }
+
+    private void scheduleIfDue(long minNanos) {
+        if (pinned == null
+                || timer != null
+                || (comparisonsLeft == 0 && object.type().intervalNanos() != 0)) {
+            return;
+        }
+        CheckpointStatus.Written last = object.measures().last();
+        long affordable = COST_FACTOR * Math.max(comparisonNanos, last == null ? 0 : last.tookNanos());
+        changes = object.measures().changes();
+        timer = object.store()
+                .environment()
+                .scheduler()
+                .schedule(Math.min(MAX_DELAY_NANOS, Math.max(minNanos, affordable)), this::elapsed);
+    }
+
+    private void elapsed() {
+        boolean idle;
+        boolean compares;
+        synchronized (this) {
+            timer = null;
+            idle = changes == object.measures().changes();
+            compares = comparisonsLeft > 0;
+            comparisonsLeft = Math.max(0, comparisonsLeft - 1);
+        }
+        if (compares) {
+            var unused = compare().whenComplete((done, failure) -> saveIf(idle));
+        } else {
+            saveIf(idle);
+        }
+    }
+
+    /** Has the checkpoint writer compare the watched parts; later, if calls keep the lock busy. */
+    private CompletableFuture<@Nullable Void> compare() {
+        Object self = pinned;
+        return object.store().writer().submit(() -> {
+            Clock clock = object.store().environment().clock();
+            long start = clock.nanoTime();
+            if (journal.betweenCalls(this::compareLocked)) {
+                comparisonNanos = clock.nanoTime() - start;
+            } else {
+                partWatched();
+            }
+            Reference.reachabilityFence(self);
+        });
+    }
+
+    private boolean compareLocked() {
+        if (object.isReady()) {
+            journal.unsaved().compareWhileIdle();
+        }
+        return true;
+    }
+
+    private void saveIf(boolean idle) {
+        synchronized (this) {
+            unpinUnless(this::hasUnlogged); // A journaled call may have committed the changes.
+            if (pinned == null || !idle || !hasUnlogged() || object.type().intervalNanos() != 0) {
+                scheduleIfDue(IDLE_NANOS);
+                return;
+            }
+        }
+        var unused = requests.request(CheckpointReason.LEFT_ALONE, false).whenComplete((done, failure) -> attempted());
+    }
+
+    private boolean hasUnlogged() {
+        return journal.unsaved().pending().hasUnlogged();
+    }
+
+    /** Follows a checkpoint that was written, or whose failure was reported. */
+    private synchronized void attempted() {
+        saved();
+        scheduleIfDue(comparisonsLeft > 0 ? IDLE_NANOS : 2 * IDLE_NANOS);
+    }
+
+    /** Unpins the object if the checkpoint that was just written has all changes. */
+    void saved() {
+        if (pinned != null) {
+            unpinUnless(() -> object.measures().changes() != 0);
+        }
+    }
+
+    /** Checks again afterwards, since a thread that has just changed the object may have found it still pinned. */
+    private synchronized void unpinUnless(BooleanSupplier isChanged) {
+        Object self = pinned;
+        if (self != null && comparisonsLeft == 0 && !isChanged.getAsBoolean()) {
+            unpin();
+            if (isChanged.getAsBoolean()) {
+                pin();
+            }
+        }
+        Reference.reachabilityFence(self);
+    }
+
+    /** Saves the changes that pin the object, and waits for that; returns whether it is unpinned. */
+    boolean saveNow() {
+        if (isPinned() || requests.isRequested()) {
+            try {
+                if (cancelComparisons()) {
+                    await(compare());
+                }
+                await(requests.request(CheckpointReason.LEFT_ALONE, false));
+                await(object.store()
+                        .writer()
+                        .submit(() -> {})); // The task after a checkpoint refers to the object, too.
+            } catch (ExecutionException | TimeoutException unsaved) {
+                return false; // The checkpoint has reported the cause.
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                return false;
+            }
+            saved();
+        }
+        return !isPinned();
+    }
+
+    private static void await(CompletableFuture<?> task)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        task.get(MAX_WAIT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Returns whether any were left. */
+    private synchronized boolean cancelComparisons() {
+        boolean any = comparisonsLeft > 0;
+        comparisonsLeft = 0;
+        return any;
+    }
+
+    boolean isPinned() {
+        return pinned != null;
+    }
+
+    /** Unpins the object for good. */
+    synchronized void close() {
+        closed = true;
+        unpin();
+    }
+
+    private void unpin() {
+        pinned = null;
+        object.store().pins().remove(this);
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package dev.reknit.runtime.durable.commands;
+
+import dev.reknit.runtime.durable.changes.CallChanges;
+import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.UndoLog;
+
+/**
+ * Reads the changes of a journaled call, and notes the signs that its replay may have another effect. The effects of such
+ * a call are logged as values. Guarded by the object's lock.
+ */
+final class ReplayRisks implements CallChanges.Source {
+    private boolean nondeterministic;
+    private boolean usedUnsavedAtomic;
+
+    /** Whether the state that is being read has a saved version. */
+    private boolean hasCheckpoint;
+
+    /** As {@link CallChanges#readOutermost}. */
+    boolean readOutermost(UnsavedState state, UndoLog log, int from) {
+        hasCheckpoint = state.hasCheckpoint();
+        return end(state, state.calls().readOutermost(this, log, from));
+    }
+
+    /** As {@link CallChanges#readInner}. */
+    boolean readInner(UnsavedState state, UndoLog log, int from) {
+        hasCheckpoint = state.hasCheckpoint();
+        return end(state, state.calls().readInner(this, log, from));
+    }
+
+    private boolean end(UnsavedState state, boolean changed) {
+        // The call has iterated a hash table that may have another order in the next process.
+        nondeterministic |= state.table().writtenHash().takeUnsteadyOrder();
+        return changed;
+    }
+
+    /** Replay repeats a change of an unsaved object, so it need not be saved. */
+    @Override
+    public boolean assumesChange() {
+        return false;
+    }
+
+    /** If the part is made for concurrent use, another thread may have made the change. */
+    @Override
+    public void changedCopy(Object part) {
+        nondeterministic |=
+                !(part instanceof Marked) && part.getClass().getName().startsWith("java.util.concurrent.");
+    }
+
+    /** Recovery could not detect that a replay writes another value to an atomic that no checkpoint has. */
+    @Override
+    public void copiedUnsaved(Object object) {
+        usedUnsavedAtomic |= hasCheckpoint && object.getClass().getName().startsWith("java.util.concurrent.atomic.");
+    }
+
+    /** The next call would have found a write of another thread, which the new fingerprint hides. */
+    @Override
+    public void touchedCompared(Object part) {
+        changedCopy(part);
+    }
+
+    /** Returns whether the journal alone may not lead to the state that the call has left. */
+    boolean isNondeterministic() {
+        return nondeterministic;
+    }
+
+    /** Returns whether there is any risk, and resets them. */
+    boolean take() {
+        boolean any = nondeterministic || usedUnsavedAtomic;
+        nondeterministic = false;
+        usedUnsavedAtomic = false;
+        return any;
+    }
+}

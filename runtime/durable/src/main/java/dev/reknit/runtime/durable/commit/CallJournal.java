@@ -1,0 +1,289 @@
+package dev.reknit.runtime.durable.commit;
+
+import dev.reknit.StateCaptureException;
+import dev.reknit.runtime.durable.changes.BetweenCalls;
+import dev.reknit.runtime.durable.changes.ChangeListener;
+import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
+import dev.reknit.runtime.durable.changes.JournalMode;
+import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
+import dev.reknit.runtime.encoding.GraphDecoding;
+import dev.reknit.runtime.journal.EffectLogging;
+import dev.reknit.runtime.state.UndoLog;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the changes of one durable object to the journal. The subclasses are the journal modes: {@link RedoJournal}
+ * writes the effects of calls, and command logging writes the calls themselves. Whatever differs between the modes is a
+ * method here.
+ *
+ * <p>Guarded by the object's lock, unless stated otherwise.
+ */
+public abstract class CallJournal implements JournalMode {
+    private final ObjectContext object;
+    private final ChangeListener listener;
+    private final ReferredObjects referred;
+    private final EarlyReads earlyReads;
+
+    private volatile UnsavedState unsaved;
+
+    /** The file that the next one may build on; null if that has to be a full checkpoint. */
+    private @Nullable StoredCheckpoint newestFile;
+
+    /** Whether the state was encoded since the last {@link #commitRestoredParts}. */
+    private volatile boolean encoded;
+
+    /** Selects a journal mode. */
+    public interface Factory {
+        CallJournal create(ObjectContext object, ChangeListener listener);
+    }
+
+    protected CallJournal(ObjectContext object, ChangeListener listener) {
+        this.object = object;
+        this.listener = listener;
+        this.referred = new ReferredObjects(object);
+        this.earlyReads = new EarlyReads(object);
+        this.unsaved = new UnsavedState(object, this, listener);
+    }
+
+    // ---- calls
+
+    /** As {@link dev.reknit.runtime.journal.JournalOwner#effects}. */
+    public @Nullable EffectLogging effects() {
+        return null;
+    }
+
+    /** As {@link dev.reknit.runtime.journal.JournalOwner#beforeCall}. */
+    public void beforeCall(UndoLog log, int from) {}
+
+    /** As {@link dev.reknit.runtime.journal.JournalOwner#numberOf}. */
+    public long numberOf(Object argument, UndoLog log) {
+        return 0;
+    }
+
+    /**
+     * Notes the end of a call that is within no other call on the object.
+     *
+     * @param settled whether no enclosing call on another object can roll it back
+     * @return whether it counts as a change
+     */
+    public abstract boolean callEnded(UndoLog log, int from, boolean settled);
+
+    /** Notes the end of a journaled call within another call on the object. */
+    public abstract void innerCallEnded(UndoLog log, int from, boolean settled);
+
+    // ---- changes outside of journaled calls
+
+    /** Appends the changes that were made outside of journaled calls. The caller saves the referred objects. */
+    public abstract void flush();
+
+    /** As {@link #flush}, after saving the referred objects. */
+    public abstract void save();
+
+    /** Commits the whole state and waits until it is durable, so that recovery skips all earlier records. */
+    public final void commitWholeState() {
+        unsaved.pending().replaced();
+        try {
+            flush();
+            awaitDurable();
+        } catch (StateCaptureException unsaveable) {
+            // The earlier records stay in effect, and journaled calls fail with this reason.
+            object.store().failed(object, unsaveable);
+        }
+    }
+
+    /** Returns whether the store may have nothing of an object that the application has constructed. Needs no lock. */
+    public final boolean isOnlyConstructed() {
+        return unsaved.baseline().isConstructed() && !object.isProvisional() && object.saves();
+    }
+
+    /**
+     * Appends the constructed state, unless the store has a state. Takes the lock.
+     *
+     * @return false if a call on the object is running, or may still be rolled back
+     */
+    final boolean trySaveConstructed() {
+        return !isOnlyConstructed()
+                || (!object.lock().isHeldByCurrentThread()
+                        && betweenCalls(() -> {
+                            if (object.isSettled() && isOnlyConstructed()) {
+                                saveConstructed(this::flush);
+                            }
+                            return object.isSettled();
+                        }));
+    }
+
+    /** Appends the constructed state by the given action. If it cannot be saved, that is reported. */
+    protected final void saveConstructed(Runnable append) {
+        unsaved.adoptWrittenFile();
+        if (!unsaved.hasCheckpoint()) {
+            try {
+                append.run();
+            } catch (StateCaptureException unsaveable) {
+                unsaved.forgetSaved();
+                object.store().failed(object, unsaveable);
+            }
+        }
+    }
+
+    /**
+     * Commits the parts that a failed call on another object has restored, before its caller sees the failure. Encodings
+     * do not wait for such calls, so the store may have their changes. Takes the lock, and does not throw.
+     */
+    public final void commitRestoredParts() {
+        if (!encoded || !object.saves() || object.hasReplicas()) {
+            return;
+        }
+        try {
+            boolean appended = betweenCalls(() -> {
+                flush();
+                referred.save(false);
+                encoded = false;
+                return true;
+            });
+            if (appended) {
+                awaitDurable();
+            }
+        } catch (RuntimeException | VirtualMachineError failure) {
+            object.store().failed(object, failure);
+        }
+    }
+
+    /** As {@link UnsavedState#betweenCalls}, for the state that the object has once the lock is acquired. */
+    public final boolean betweenCalls(BooleanSupplier action) {
+        return BetweenCalls.run(object.lock(), () -> unsaved.watchList().suspend(action));
+    }
+
+    /** Waits until all records of the object are durable. Needs no lock. */
+    public final void awaitDurable() {
+        object.store().store().awaitDurable(object.log().last());
+    }
+
+    // ---- records
+
+    /**
+     * Encodes the unsaved changes. Either {@link #appended} or {@link UnsavedState#recordFailed} has to follow before the
+     * lock is released.
+     *
+     * @throws StateCaptureException if a part cannot be saved
+     */
+    public EncodedCheckpoint encode() {
+        beforeEncoding();
+        return unsaved.encodeRecord();
+    }
+
+    /** Notes that the state is about to be encoded, for a record or a file. */
+    public final void beforeEncoding() {
+        if (!encoded) {
+            encoded = true;
+        }
+    }
+
+    /**
+     * Checks in the verification mode that recovery would find the state in memory, if the mode stores effects.
+     *
+     * @param pending the record that is about to be appended; null if the call commits none
+     */
+    void verify(Object call, @Nullable EncodedCheckpoint pending) {}
+
+    /** Notes that the journal has a record, which ends at a position. */
+    public void appended(EncodedCheckpoint record, long position) {
+        unsaved.recordAppended(record, position);
+    }
+
+    // ---- checkpoint files
+
+    /**
+     * Builds on a recovered state, whose parts the table knows.
+     *
+     * @param file the checkpoint that it was read from, if any
+     * @param inJournal whether that has an older state
+     */
+    public void resume(GraphDecoding decoding, @Nullable StoredCheckpoint file, long position, boolean inJournal) {
+        buildOn(file);
+        unsaved.resumeAt(position, inJournal);
+    }
+
+    /** Returns whether the journal must have all that the next file has, so that it can replace a damaged file. */
+    public boolean backsFiles() {
+        return false;
+    }
+
+    /** Commits all changes before a file is encoded that the journal {@linkplain #backsFiles backs}; returns its position. */
+    public long commitBeforeFile() {
+        save();
+        return object.log().last();
+    }
+
+    /** Returns whether the records since the last file are so many that another is due. */
+    public boolean needsFile() {
+        return false;
+    }
+
+    /** Returns whether the object may do without files, and leave its records to compaction. */
+    public abstract boolean allowsPacking();
+
+    /** Returns whether a file should be written before compaction, which would else have to carry or merge much. */
+    public abstract boolean isCostlyToCompact();
+
+    public final @Nullable StoredCheckpoint newestFile() {
+        return newestFile;
+    }
+
+    /** Sets the file that the next one may build on. */
+    public final void buildOn(@Nullable StoredCheckpoint file) {
+        newestFile = file;
+        if (file != null && file.header().isFull()) {
+            unsaved.volume().stateBytes(file.snapshot().bytes());
+        }
+    }
+
+    // ---- replicas
+
+    /** Swaps the states of two objects whose replicas have changed places. The caller holds both locks. */
+    public void exchange(CallJournal other) {
+        UnsavedState own = unsaved;
+        adopt(other.unsaved);
+        other.adopt(own);
+    }
+
+    private void adopt(UnsavedState state) {
+        unsaved = state;
+        state.moveTo(object, this, listener);
+    }
+
+    /** Forgets all that is known of the state of a standby, which is about to get another. */
+    public void forgetState() {
+        unsaved.retire();
+        unsaved = new UnsavedState(object, this, listener);
+    }
+
+    // ---- collaborators, for any thread
+
+    public final ObjectContext object() {
+        return object;
+    }
+
+    public final UnsavedState unsaved() {
+        return unsaved;
+    }
+
+    public final ReferredObjects referred() {
+        return referred;
+    }
+
+    public final EarlyReads earlyReads() {
+        return earlyReads;
+    }
+
+    final ChangeListener listener() {
+        return listener;
+    }
+
+    @Override
+    public final String toString() {
+        return object.toString();
+    }
+}

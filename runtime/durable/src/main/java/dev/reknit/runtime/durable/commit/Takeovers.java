@@ -1,0 +1,67 @@
+package dev.reknit.runtime.durable.commit;
+
+import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.journal.JournalOwner;
+import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.Marked;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** Examines the parts that the last encoding of a state has taken over from others. The caller holds its lock. */
+public final class Takeovers {
+    private Takeovers() {}
+
+    /** Passes on those parts, with each other state that may have them. */
+    static void forEach(UnsavedState state, BiConsumer<Object, UnsavedState> to) {
+        List<Marked> taken = state.table().takeForeign();
+        for (int i = 0; i < taken.size(); i++) {
+            Marked part = taken.get(i);
+            state.table().shareUnmarkedIn(part);
+            List<Keeper> keepers = new ArrayList<>(Keeper.sharing(part));
+            Keeper owner = Keeper.of(part);
+            if (owner != null) {
+                keepers.add(owner);
+            }
+            for (Keeper each : keepers) {
+                UnsavedState other = UnsavedState.of(each);
+                if (other != null && other != state) {
+                    to.accept(part, other);
+                }
+            }
+        }
+    }
+
+    /**
+     * Reports those that both states still have. That takes a search of both, so it is done once for each combination of
+     * classes, by the thread that writes the other object's checkpoints.
+     */
+    public static void reportShared(UnsavedState state) {
+        if (state.table().hasForeign()) {
+            forEach(state, (part, other) -> reportLater(part, state, other));
+        }
+    }
+
+    private static void reportLater(Object part, UnsavedState own, UnsavedState other) {
+        ObjectContext taker = own.object();
+        ObjectContext giver = other.object();
+        if (JournalOwner.of(part) == null
+                && giver.isReady()
+                && taker.store()
+                        .isFirst(List.of(taker.type().type(), giver.type().type(), part.getClass()))) {
+            var unused = giver.store().writer().submit(() -> {
+                // With both locks, since the part may move again between two searches. Skipped if either is busy.
+                if (own.betweenCalls(() -> other.betweenCalls(() -> saves(other, part) && saves(own, part)))) {
+                    taker.store().report(StoreCode.STATE_SHARED, part.getClass().getTypeName(), taker, giver);
+                }
+            });
+        }
+    }
+
+    /** A removed or released object may still refer to a part, but does not save it. */
+    private static boolean saves(UnsavedState state, Object part) {
+        return state.object().isReady() && state.has(part);
+    }
+}
