@@ -17,7 +17,7 @@
         <virtual.threads.tests>
             dev/reknit/runtime/*Test.java,
             %regex[.*/(bulkhead|circuitbreaker|combinations|config|hedge|jmx|lock|ratelimit|scope|timeout|view)/.*Test.class],
-            %regex[.*/durable/(AtomicUnit|CallersWithMonitors|DurableObject|GuardedWait|LettingGo|Outbox|Verification)Test.class]
+            %regex[.*/durable/(.*/)?(AtomicUnit|CallersWithMonitors|DurableObject|GuardedWait|LettingGo|Outbox|Verification)Test.class]
         </virtual.threads.tests>
         <virtual.threads.omitted>**/ColdStartTest.java,**/SetupErrorsTest.java</virtual.threads.omitted>
         <unpublished>true</unpublished>
@@ -102,10 +102,10 @@
                         <include>dev.reknit.runtime.scope</include>
                     </includes>
                     <excludes>
-                        <exclude>dev.reknit.runtime.durable.UnwovenShelf</exclude>
-                        <exclude>dev.reknit.runtime.durable.WovenBefore</exclude>
+                        <exclude>dev.reknit.runtime.durable.checkpoint.UnwovenShelf</exclude>
+                        <exclude>dev.reknit.runtime.durable.commands.WovenBefore</exclude>
                         <!-- In a unit that is taken back, a store that is woven would take back what it wrote. -->
-                        <exclude>dev.reknit.runtime.durable.AtomicRecoveryTest</exclude>
+                        <exclude>dev.reknit.runtime.durable.commit.AtomicRecoveryTest</exclude>
                         <exclude>dev.reknit.runtime.durable.PassedOn</exclude>
                     </excludes>
                 </configuration>
@@ -138,12 +138,12 @@
                             <excludes>
                                 <exclude>dev/reknit/runtime/store/**</exclude>
                                 <exclude>dev/reknit/runtime/backup/**</exclude>
-                                <exclude>dev/reknit/runtime/durable/*CrashTest.java</exclude>
-                                <exclude>dev/reknit/runtime/durable/Killed*Test.java</exclude>
-                                <exclude>dev/reknit/runtime/durable/EndedProcessTest.java</exclude>
-                                <exclude>dev/reknit/runtime/durable/LostCheckpointsTest.java</exclude>
-                                <exclude>dev/reknit/runtime/durable/ManyObjectsTest.java</exclude>
-                                <exclude>dev/reknit/runtime/durable/MovedClassTest.java</exclude>
+                                <exclude>dev/reknit/runtime/durable/**/*CrashTest.java</exclude>
+                                <exclude>dev/reknit/runtime/durable/**/Killed*Test.java</exclude>
+                                <exclude>dev/reknit/runtime/durable/**/EndedProcessTest.java</exclude>
+                                <exclude>dev/reknit/runtime/durable/**/LostCheckpointsTest.java</exclude>
+                                <exclude>dev/reknit/runtime/durable/**/ManyObjectsTest.java</exclude>
+                                <exclude>dev/reknit/runtime/durable/**/MovedClassTest.java</exclude>
                                 <exclude>${virtual.threads.omitted}</exclude>
                             </excludes>
                             <systemPropertyVariables>

@@ -1,18 +1,18 @@
 package dev.reknit.runtime.durable;
 
 /** An object that can be changed and that durable ones hold. Equal only to itself. */
-final class Box {
+public final class Box {
     private long count;
 
-    Box(long count) {
+    public Box(long count) {
         this.count = count;
     }
 
-    void count(long now) {
+    public void count(long now) {
         count = now;
     }
 
-    long count() {
+    public long count() {
         return count;
     }
 

@@ -5,8 +5,8 @@ import dev.reknit.JournalMode;
 
 /** A stock that logs its calls as commands. */
 @Checkpointed(name = "stock", journal = JournalMode.CALLS)
-final class CommandStock extends Stock {
-    CommandStock(String name) {
+public final class CommandStock extends Stock {
+    public CommandStock(String name) {
         super(name);
     }
 }

@@ -4,12 +4,12 @@ import dev.reknit.Atomic;
 import java.time.temporal.ChronoUnit;
 
 /** Atomic methods. */
-final class Depot {
+public final class Depot {
     private Depot() {}
 
     /** Fails behind both changes if a stock has less than nothing. */
     @Atomic
-    static void move(Stock from, Stock to, String item, long count) {
+    public static void move(Stock from, Stock to, String item, long count) {
         from.take(item, count);
         to.add(item, count);
         if (from.goods().getOrDefault(item, 0L) < 0) {
@@ -19,13 +19,13 @@ final class Depot {
 
     /** As {@link #run}, for as long as it takes. */
     @Atomic(lockTimeout = 60)
-    static void runLong(Runnable body) {
+    public static void runLong(Runnable body) {
         body.run();
     }
 
     /** Anything; nothing is locked before. */
     @Atomic(lockTimeout = 300, lockTimeoutUnit = ChronoUnit.MILLIS)
-    static void run(Runnable body) {
+    public static void run(Runnable body) {
         body.run();
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A keyed list of numbers, in each of the ways that an object can be saved. */
-interface Notebook {
+public interface Notebook {
     List<Class<? extends Notebook>> KINDS = List.of(Effects.class, Commands.class, Unjournaled.class);
 
     /** Adds a number, and drops the oldest beyond five. */
@@ -30,14 +30,14 @@ interface Notebook {
             this.number = number;
         }
 
-        static void add(List<Line> lines, int number) {
+        public static void add(List<Line> lines, int number) {
             lines.add(new Line(number));
             if (lines.size() > 5) {
                 lines.remove(0);
             }
         }
 
-        static List<Integer> numbers(List<Line> lines) {
+        public static List<Integer> numbers(List<Line> lines) {
             return lines.stream().map(each -> each.number).toList();
         }
     }
@@ -50,7 +50,7 @@ interface Notebook {
 
         private final List<Line> lines = new ArrayList<>();
 
-        Effects(String key) {
+        public Effects(String key) {
             this.key = key;
         }
 
@@ -74,7 +74,7 @@ interface Notebook {
 
         private final List<Line> lines = new ArrayList<>();
 
-        Commands(String key) {
+        public Commands(String key) {
             this.key = key;
         }
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What journaled calls put into an outbox is delivered once they are safe, and again after a crash until it was done. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
-class OutboxTest {
+public class OutboxTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -38,15 +38,15 @@ class OutboxTest {
     private final Outbox.Handler<String> tell = told::add;
 
     @Checkpointed(name = "letters")
-    static final class Letters extends Shelf {
+    public static final class Letters extends Shelf {
         private final Outbox<String> letters;
 
-        Letters(Outbox.Handler<String> handler) {
+        public Letters(Outbox.Handler<String> handler) {
             super("main");
             letters = new Outbox<>(handler);
         }
 
-        Letters(Outbox.Handler<String> handler, int maxAttempts) {
+        public Letters(Outbox.Handler<String> handler, int maxAttempts) {
             super("main");
             letters = new Outbox<>(handler, maxAttempts);
         }
@@ -60,7 +60,7 @@ class OutboxTest {
         }
 
         @Journaled
-        void write(String text, boolean fails) {
+        public void write(String text, boolean fails) {
             things().put(text, "written");
             letters.add(text);
             if (fails) {
@@ -150,7 +150,7 @@ class OutboxTest {
         }
 
         @Journaled
-        void write() {
+        public void write() {
             List.of("good", "bad 0", "bad 1").forEach(letters::add);
         }
     }

@@ -12,10 +12,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A store that hands everything on to another one. */
-class PassedOn implements Store {
-    final Store store;
+public class PassedOn implements Store {
+    public final Store store;
 
-    PassedOn(Store store) {
+    public PassedOn(Store store) {
         this.store = store;
     }
 

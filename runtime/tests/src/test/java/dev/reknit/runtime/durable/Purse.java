@@ -6,25 +6,25 @@ import dev.reknit.Key;
 
 /** A durable object that is in a store of its own: some coins. */
 @Checkpointed(name = "purse", store = "purses", keep = 2)
-final class Purse {
+public final class Purse {
     @Key
     private final String name;
 
     private long coins;
 
-    Purse(String name) {
+    public Purse(String name) {
         this.name = name;
     }
 
     @Journaled
-    void add(long more) {
+    public void add(long more) {
         coins += more;
         if (coins < 0) {
             throw new IllegalArgumentException("only " + (coins - more) + " coins");
         }
     }
 
-    long coins() {
+    public long coins() {
         return coins;
     }
 

@@ -9,35 +9,35 @@ import org.jspecify.annotations.Nullable;
 
 /** A durable object: things by whatever keys there are, in a map of whatever kind. */
 @Checkpointed(name = "shelf", keep = 1)
-class Shelf implements Cloneable {
+public class Shelf implements Cloneable {
     @Key
     private final String name;
 
     private final Map<Object, @Nullable Object> things;
 
-    Shelf(String name) {
+    public Shelf(String name) {
         this(name, new HashMap<>());
     }
 
-    Shelf(String name, Map<Object, @Nullable Object> things) {
+    public Shelf(String name, Map<Object, @Nullable Object> things) {
         this.name = name;
         this.things = things;
     }
 
     @Journaled
-    void put(Object key, @Nullable Object value) {
+    public void put(Object key, @Nullable Object value) {
         things.put(key, value);
     }
 
     /** Names the class of what is put there, so that the weaver knows it for a part of the state. */
     @Journaled
-    void putBox(Object key, Box box) {
+    public void putBox(Object key, Box box) {
         things.put(key, box);
     }
 
     @Journaled
     @Nullable
-    Object remove(Object key) {
+    public Object remove(Object key) {
         return things.remove(key);
     }
 
@@ -48,16 +48,16 @@ class Shelf implements Cloneable {
     }
 
     /** A checkpointed call that does what it is told. */
-    void within(Runnable body) {
+    public void within(Runnable body) {
         body.run();
     }
 
-    Map<Object, @Nullable Object> things() {
+    public Map<Object, @Nullable Object> things() {
         return things;
     }
 
     /** As a class with {@code clone()} of its own would give it out. */
-    Shelf copy() {
+    public Shelf copy() {
         try {
             return (Shelf) clone();
         } catch (CloneNotSupportedException impossible) {

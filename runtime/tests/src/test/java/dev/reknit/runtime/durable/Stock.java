@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 /** A durable object: what is in stock, by name. */
 @Checkpointed(name = "stock", keep = 2)
 @FormerNames("stock") // as the class is called in the golden store
-class Stock {
+public class Stock {
     /** Whether {@link #take} fails for a reason outside, which is not there when the call is run again. */
-    static final ThreadLocal<BooleanSupplier> OUTSIDE = ThreadLocal.withInitial(() -> () -> false);
+    public static final ThreadLocal<BooleanSupplier> OUTSIDE = ThreadLocal.withInitial(() -> () -> false);
 
     /** Is run at the end of the body of {@link #add}. */
-    static final ThreadLocal<Runnable> ADDED = ThreadLocal.withInitial(() -> () -> {});
+    public static final ThreadLocal<Runnable> ADDED = ThreadLocal.withInitial(() -> () -> {});
 
     @Key
     private final String name;
@@ -31,12 +31,12 @@ class Stock {
     private @Nullable String last;
     private long drawn;
 
-    Stock(String name) {
+    public Stock(String name) {
         this.name = name;
     }
 
     @Journaled
-    long add(String item, long count) {
+    public long add(String item, long count) {
         change(item, count);
         drawn = UUID.randomUUID().getLeastSignificantBits() ^ System.nanoTime() ^ System.currentTimeMillis();
         if (count < 0) {
@@ -47,18 +47,18 @@ class Stock {
     }
 
     @Journaled(version = 2)
-    void take(String item, long count) {
+    public void take(String item, long count) {
         change(item, -count);
         failForAReasonOutside();
     }
 
     @Journaled(durability = Durability.ASYNC)
-    void hurry(String item, long count) {
+    public void hurry(String item, long count) {
         change(item, count);
     }
 
     /** Checkpointed, not journaled. */
-    void count(long more) {
+    public void count(long more) {
         total += more;
     }
 
@@ -68,7 +68,7 @@ class Stock {
     }
 
     /** Checkpointed, with journaled calls within; fails after them if {@link #OUTSIDE} says so. */
-    void addTwice(String item, long count) {
+    public void addTwice(String item, long count) {
         add(item, count);
         add(item, count);
         failForAReasonOutside();
@@ -92,11 +92,11 @@ class Stock {
         last = item;
     }
 
-    long total() {
+    public long total() {
         return total;
     }
 
-    Map<String, Long> goods() {
+    public Map<String, Long> goods() {
         return goods;
     }
 

@@ -7,31 +7,31 @@ import dev.reknit.Key;
 
 /** A keyed counter that can be created in bulk. */
 @Checkpointed(name = "Tab")
-final class Tab {
+public final class Tab {
     @Key
     private final int number;
 
     private long count;
 
-    Tab(int number) {
+    public Tab(int number) {
         this.number = number;
     }
 
-    static Tab of(int number) {
+    public static Tab of(int number) {
         return Checkpoints.get(Tab.class, number);
     }
 
     @Journaled(durability = Durability.ASYNC)
-    void open() {
+    public void open() {
         count = 1;
     }
 
     @Journaled
-    long add() {
+    public long add() {
         return ++count;
     }
 
-    long count() {
+    public long count() {
         return count;
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.LongUnaryOperator;
 
 /** An object with replicas, in each of the ways there are. All have the same state, a {@link Drawer}. */
-interface Till {
+public interface Till {
     /** Journaled; refuses to go below zero. */
     long add(String name, long amount);
 
@@ -52,7 +52,7 @@ interface Till {
         @Ephemeral
         private final AtomicInteger opened = new AtomicInteger();
 
-        LongUnaryOperator open() {
+        public LongUnaryOperator open() {
             int number = Replicas.number();
             opened.incrementAndGet();
             return value -> {
@@ -64,19 +64,19 @@ interface Till {
             };
         }
 
-        Set<Integer> broken() {
+        public Set<Integer> broken() {
             return broken;
         }
 
-        Set<Integer> lying() {
+        public Set<Integer> lying() {
             return lying;
         }
 
-        String uses() {
+        public String uses() {
             return uses.toString();
         }
 
-        int opened() {
+        public int opened() {
             return opened.get();
         }
     }
@@ -84,7 +84,7 @@ interface Till {
     final class Slot {
         private long amount;
 
-        void add(long more) {
+        public void add(long more) {
             amount += more;
         }
 
@@ -99,11 +99,11 @@ interface Till {
         private final Map<String, Slot> slots = new TreeMap<>();
         private String stamp = "";
 
-        long add(String name, long amount, LongUnaryOperator device) {
+        public long add(String name, long amount, LongUnaryOperator device) {
             return add(slot(name), amount, device);
         }
 
-        long add(Slot slot, long amount, LongUnaryOperator device) {
+        public long add(Slot slot, long amount, LongUnaryOperator device) {
             slot.add(amount);
             slot.amount = device.applyAsLong(slot.amount);
             if (slot.amount < 0) {
@@ -139,7 +139,7 @@ interface Till {
         @Ephemeral
         private final LongUnaryOperator device;
 
-        Hot(Devices devices) {
+        public Hot(Devices devices) {
             device = devices.open();
         }
 
@@ -243,7 +243,7 @@ interface Till {
         @Ephemeral
         private final LongUnaryOperator device;
 
-        Cold(Devices devices) {
+        public Cold(Devices devices) {
             device = devices.open();
         }
 
@@ -295,7 +295,7 @@ interface Till {
         @Ephemeral
         private final LongUnaryOperator device;
 
-        Voting(Devices devices) {
+        public Voting(Devices devices) {
             device = devices.open();
         }
 
@@ -345,7 +345,7 @@ interface Till {
         COLD,
         VOTING;
 
-        Till open(Devices devices) {
+        public Till open(Devices devices) {
             return switch (this) {
                 case HOT -> new Hot(devices);
                 case WARM -> new Warm(devices);

@@ -8,36 +8,36 @@ import java.util.List;
 
 /** A small keyed object with a journal. */
 @Checkpointed(name = "Trolley")
-final class Trolley {
+public final class Trolley {
     @Key
     private final String user;
 
     private final List<String> articles = new ArrayList<>();
     private long count;
 
-    Trolley(String user) {
+    public Trolley(String user) {
         this.user = user;
     }
 
-    static Trolley of(String user) {
+    public static Trolley of(String user) {
         return Checkpoints.get(Trolley.class, user);
     }
 
     @Journaled
-    void add(String article) {
+    public void add(String article) {
         articles.add(article);
     }
 
     @Journaled
-    long count() {
+    public long count() {
         return ++count;
     }
 
-    long counted() {
+    public long counted() {
         return count;
     }
 
-    List<String> articles() {
+    public List<String> articles() {
         return List.copyOf(articles);
     }
 }

@@ -20,33 +20,33 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** A process, as far as durable objects know: an environment of its own with a store on a disk that outlives it. */
-final class World implements AutoCloseable {
+public final class World implements AutoCloseable {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
-    static final LogSettings LOG =
+    public static final LogSettings LOG =
             LogSettings.DEFAULTS.withSegmentBytes(2 << 10).withAsyncDelay(Duration.ofMinutes(1));
 
     private final Environment environment;
     private final RecordedEvents events = new RecordedEvents();
     private final Environment.Binding binding;
 
-    World(SimulatedDisk disk) {
+    public World(SimulatedDisk disk) {
         this(disk.open());
     }
 
-    World(Folder folder) {
+    public World(Folder folder) {
         this(open(folder));
     }
 
-    static FolderStore open(Folder folder) {
+    public static FolderStore open(Folder folder) {
         return OneByOne.open(folder, FolderStoreSettings.DEFAULTS.withLog(LOG));
     }
 
-    World(Store store) {
+    public World(Store store) {
         this(store, new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null));
     }
 
-    World(FolderStore store, VirtualTime time) {
+    public World(FolderStore store, VirtualTime time) {
         this(store, new Environment(time, time, null));
     }
 
@@ -57,25 +57,25 @@ final class World implements AutoCloseable {
         Stores.of(environment).bind("default", store);
     }
 
-    Environment environment() {
+    public Environment environment() {
         return environment;
     }
 
-    <E extends Event> List<E> events(Class<E> type) {
+    public <E extends Event> List<E> events(Class<E> type) {
         return events.of(type);
     }
 
-    List<Event> events(EventCode code) {
+    public List<Event> events(EventCode code) {
         return events.withCode(code);
     }
 
     /** Returns a value of the only event with a code, as a string. */
-    String value(EventCode code, String field) {
+    public String value(EventCode code, String field) {
         return String.valueOf(events.valuesOf(code).get(field));
     }
 
     /** Constructs objects in a process that crashes then, and gives the methods whose calls did something else than at first. */
-    static List<String> diverging(SimulatedDisk disk, Supplier<Object> construction) {
+    public static List<String> diverging(SimulatedDisk disk, Supplier<Object> construction) {
         World world = new World(disk);
         Object unused = construction.get();
         List<String> methods = world.events(RecoveryEvent.Diverged.class).stream()
@@ -93,17 +93,17 @@ final class World implements AutoCloseable {
     }
 
     /** Ends without a word, as a process that is killed does. */
-    void vanish() {
+    public void vanish() {
         binding.close();
     }
 
     /** Ends the threads of one that vanished; after its folder has ended, so that they can do no more. */
-    void bury() {
+    public void bury() {
         Stores.of(environment).close();
     }
 
     /** Ends, with whatever is not safe lost. */
-    void crash(SimulatedDisk disk, long seed) {
+    public void crash(SimulatedDisk disk, long seed) {
         disk.crash(seed);
         binding.close();
     }

@@ -4,7 +4,7 @@ import static dev.reknit.runtime.store.Mutation.SKIPPED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.reknit.runtime.durable.AtomicSuite;
+import dev.reknit.runtime.durable.commit.AtomicSuite;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

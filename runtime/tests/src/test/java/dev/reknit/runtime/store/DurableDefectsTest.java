@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.durable.DurableSuite;
-import dev.reknit.runtime.durable.LivesSuite;
-import dev.reknit.runtime.durable.RefusalSuite;
+import dev.reknit.runtime.durable.commands.RefusalSuite;
+import dev.reknit.runtime.durable.lifecycle.LivesSuite;
 import dev.reknit.runtime.store.Mutation.Call;
 import java.util.List;
 import java.util.Set;

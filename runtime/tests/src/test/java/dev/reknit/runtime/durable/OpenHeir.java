@@ -1,9 +1,0 @@
-package dev.reknit.runtime.durable;
-
-/** Uses the fields that it inherits from a class of another file. */
-final class OpenHeir extends OpenItem {
-    void editInherited() {
-        count++;
-        notes.append('x');
-    }
-}

@@ -1,0 +1,17 @@
+package dev.reknit.runtime.durable.changes;
+
+/** An entity in a file of its own, whose fields anybody can write. */
+class OpenItem {
+    public long count;
+    public final StringBuilder notes = new StringBuilder();
+
+    void edit() {
+        count++;
+        notes.append('x');
+    }
+
+    @Override
+    public String toString() {
+        return count + " " + notes;
+    }
+}

@@ -1,0 +1,89 @@
+package dev.reknit.runtime.durable.changes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.Atomic;
+import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.World;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.testkit.crash.SimulatedDisk;
+import java.lang.ref.Reference;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A part is changed when the object that had it was released. */
+class PartsAfterReleaseTest {
+    private static final long NOTHING_UNSAFE_KEPT = 0;
+
+    private final SimulatedDisk disk = new SimulatedDisk();
+
+    static final class Line {
+        private int count;
+    }
+
+    @Checkpointed(name = "cart")
+    static final class Cart {
+        private final List<Line> lines = new ArrayList<>();
+
+        @Journaled
+        Line add() {
+            lines.add(new Line());
+            return lines.get(0);
+        }
+    }
+
+    @Checkpointed(name = "orders")
+    static final class Orders {
+        private final List<Line> lines = new ArrayList<>();
+
+        @Atomic
+        void checkOut(Cart cart) {
+            lines.addAll(cart.lines);
+            cart.lines.clear();
+        }
+
+        @Journaled
+        void amend() {
+            lines.forEach(each -> each.count++);
+        }
+    }
+
+    @Test
+    void partThatHasMoved_isSavedWithoutAWarning() {
+        World before = new World(disk);
+        Cart cart = new Cart();
+        Orders orders = new Orders();
+        cart.add();
+        Checkpoints.checkpoint(cart);
+        orders.checkOut(cart);
+        Checkpoints.release(cart);
+        orders.amend();
+        assertThat(before.events(StoreEvent.Noticed.class)).isEmpty();
+        Checkpoints.checkpoint(orders);
+        orders.amend();
+        Reference.reachabilityFence(cart);
+        before.crash(disk, NOTHING_UNSAFE_KEPT);
+
+        try (World ignored = new World(disk)) {
+            assertThat(new Orders().lines.get(0).count).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void partThatHasStayed_isWarnedOf() {
+        try (World world = new World(disk)) {
+            Cart cart = new Cart();
+            Line line = cart.add();
+            Checkpoints.checkpoint(cart);
+            Checkpoints.release(cart);
+            line.count++;
+            assertThat(world.value(StoreCode.CHANGE_AFTER_CLOSE, "object")).endsWith("cart");
+            assertThat(world.value(StoreCode.CHANGE_AFTER_CLOSE, "closedBy")).contains("released");
+            Reference.reachabilityFence(cart);
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package dev.reknit.runtime.durable.commit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.CheckpointDeadlockException;
+import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.Stock;
+import dev.reknit.runtime.durable.World;
+import dev.reknit.testkit.crash.SimulatedDisk;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Whoever waits for the store while holding a monitor that a half-done call needs is told so, and nothing is lost. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class CallersWithMonitorsTest {
+    private final SimulatedDisk disk = new SimulatedDisk();
+
+    @Checkpointed
+    static final class Seats {
+        private final transient Semaphore entered = new Semaphore(0);
+        private int taken;
+
+        @Journaled
+        void take() {
+            entered.release();
+            synchronized (this) {
+                taken++;
+            }
+        }
+    }
+
+    enum Wish {
+        CHECKPOINT(Checkpoints::checkpoint),
+        CHECKPOINT_ALL(seats -> Checkpoints.checkpointAll()),
+        BEHIND_ANOTHER(seats -> {
+            var unused = Checkpoints.request(seats);
+            Checkpoints.checkpoint(new Stock("other"));
+        }),
+        RELEASE(Checkpoints::release),
+        DELETE(seats -> Checkpoints.delete(Seats.class));
+
+        final Consumer<Seats> ask;
+
+        Wish(Consumer<Seats> ask) {
+            this.ask = ask;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void callThatNeedsTheMonitor_isADeadlock_andTheObjectGoesOn(Wish wish) throws Exception {
+        try (World world = new World(disk)) {
+            Seats seats = new Seats();
+            seats.take();
+            FutureTask<Void> call = new FutureTask<>(seats::take, null);
+            Thread caller = new Thread(call, "buyer");
+            synchronized (seats) {
+                caller.start();
+                seats.entered.acquire(2);
+                assertThatThrownBy(() -> wish.ask.accept(seats))
+                        .isInstanceOf(CheckpointDeadlockException.class)
+                        .hasMessageContaining("thread buyer, which waits for " + Seats.class.getName())
+                        .hasMessageContaining("after you have released that lock");
+            }
+            call.get();
+            seats.take();
+            assertThatThrownBy(Seats::new).isInstanceOf(IllegalStateException.class);
+        }
+        try (World world = new World(disk)) {
+            assertThat(new Seats().taken).isEqualTo(3);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void monitorThatNobodyNeeds_isNoMatter(Wish wish) {
+        try (World world = new World(disk)) {
+            Seats seats = new Seats();
+            seats.take();
+            synchronized (seats) {
+                wish.ask.accept(seats);
+            }
+        }
+        try (World world = new World(disk)) {
+            assertThat(new Seats().taken).isEqualTo(wish == Wish.DELETE ? 0 : 1);
+        }
+    }
+}

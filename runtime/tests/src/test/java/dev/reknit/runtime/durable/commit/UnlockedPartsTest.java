@@ -1,0 +1,219 @@
+package dev.reknit.runtime.durable.commit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.Atomic;
+import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
+import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.Stock;
+import dev.reknit.runtime.durable.World;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.testkit.crash.SimulatedDisk;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A call on something else changes a part of a durable object that bears no mark. */
+class UnlockedPartsTest {
+    private static final long NOTHING_UNSAFE_KEPT = 0;
+
+    private final SimulatedDisk disk = new SimulatedDisk();
+
+    record Row(int[] cells) {}
+
+    static final class Bin {
+        private final int[] counts = {0};
+        private final StringBuilder label = new StringBuilder();
+
+        void count() {
+            counts[0]++;
+        }
+
+        void mark() {
+            label.append('x');
+        }
+    }
+
+    @Checkpointed(name = "yard")
+    static final class Yard {
+        private final int[] numbers = {0};
+        private final int[][] grid = {{0}};
+        private final AtomicLong total = new AtomicLong();
+        private final List<String> names = Stream.of("a").collect(Collectors.toList());
+        private final List<int[]> rows = new ArrayList<>();
+        private final Map<String, int[]> byName = new TreeMap<>(Map.of("a", new int[1]));
+        private final Bin bin = new Bin();
+        private Row row = new Row(new int[1]);
+
+        /** There are too many parts to compare all before each call. */
+        Yard() {
+            IntStream.range(0, 100).forEach(any -> rows.add(new int[1]));
+        }
+
+        @Journaled
+        void sync() {}
+
+        @Journaled
+        int[] removeLast() {
+            return rows.remove(rows.size() - 1);
+        }
+
+        String state() {
+            return Arrays.deepToString(new Object[] {
+                numbers, grid, total, names, rows.toArray(), byName.get("a"), bin.counts, bin.label, row.cells()
+            });
+        }
+    }
+
+    enum Part {
+        ARRAY,
+        ARRAY_IN_ARRAY,
+        ATOMIC,
+        LIST_OF_A_STREAM,
+        ELEMENT,
+        VALUE,
+        ARRAY_OF_A_PART,
+        TEXT_OF_A_PART,
+        IN_A_RECORD
+    }
+
+    static final class Service {
+        private final Yard yard;
+        private final int[] calls = {0};
+
+        Service(Yard yard) {
+            this.yard = yard;
+        }
+
+        @Atomic
+        void unlocked(Stock stock, Part part) {
+            stock.add("nut", 1);
+            change(part);
+        }
+
+        @Atomic
+        void locked(Yard same, Part part) {
+            change(part);
+        }
+
+        @Checkpointed
+        void plain(Part part) {
+            change(part);
+        }
+
+        @Atomic
+        void increment(int[] cells) {
+            cells[0]++;
+        }
+
+        @Atomic
+        int read(Stock stock) {
+            stock.add("nut", 1);
+            calls[0]++;
+            return Arrays.hashCode(yard.numbers) + yard.names.size() + yard.rows.get(0)[0];
+        }
+
+        private void change(Part part) {
+            switch (part) {
+                case ARRAY -> yard.numbers[0]++;
+                case ARRAY_IN_ARRAY -> yard.grid[0][0]++;
+                case ATOMIC -> yard.total.incrementAndGet();
+                case LIST_OF_A_STREAM -> yard.names.add("b");
+                case ELEMENT -> yard.rows.get(3)[0]++;
+                case VALUE -> yard.byName.values().forEach(each -> each[0]++);
+                case ARRAY_OF_A_PART -> yard.bin.count();
+                case TEXT_OF_A_PART -> yard.bin.mark();
+                case IN_A_RECORD -> yard.row.cells()[0]++;
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void atomicCall_thatHasNotLockedIt_isRefusedAndTakenBack(Part part) {
+        try (World ignored = new World(disk)) {
+            Yard yard = new Yard();
+            Stock stock = new Stock("main");
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThatThrownBy(() -> new Service(yard).unlocked(stock, part))
+                        .isInstanceOf(RefusedCallException.class)
+                        .hasMessageContaining("which belongs to yard, without locking that");
+                yard.sync();
+            }
+            assertThat(stock.total()).isZero();
+            assertThat(yard.state()).doesNotContain("1", "b", "x");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void atomicCall_thatHasLockedIt_isSafe(Part part) {
+        World world = new World(disk);
+        Yard yard = settled();
+        new Service(yard).locked(yard, part);
+        assertComesBack(world, yard);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void checkpointedCall_isSafeWithTheNextJournaledOne(Part part) {
+        World world = new World(disk);
+        Yard yard = settled();
+        new Service(yard).plain(part);
+        yard.sync();
+        assertComesBack(world, yard);
+    }
+
+    private static Yard settled() {
+        Yard yard = new Yard();
+        Checkpoints.checkpoint(yard);
+        DurableObject.of(yard).store().submit(() -> {}).join();
+        yard.sync();
+        yard.sync();
+        return yard;
+    }
+
+    private void assertComesBack(World world, Yard yard) {
+        world.crash(disk, NOTHING_UNSAFE_KEPT);
+        String acknowledged = yard.state();
+        assertThat(acknowledged).containsAnyOf("1", "b", "x");
+        try (World ignored = new World(disk)) {
+            assertThat(new Yard().state()).isEqualTo(acknowledged);
+        }
+    }
+
+    @Test
+    void partThatWasTakenBeforeTheCall_isRefusedUnlessItWasRemoved() {
+        try (World ignored = new World(disk)) {
+            Yard yard = new Yard();
+            Service service = new Service(yard);
+            int[] removed = yard.removeLast();
+            service.increment(removed);
+            assertThat(removed).containsExactly(1);
+            int[] held = yard.rows.get(0);
+            assertThatThrownBy(() -> service.increment(held)).isInstanceOf(RefusedCallException.class);
+            assertThat(held).containsExactly(0);
+        }
+    }
+
+    @Test
+    void atomicCall_thatOnlyReadsIt_isKept() {
+        try (World ignored = new World(disk)) {
+            Stock stock = new Stock("main");
+            assertThat(new Service(new Yard()).read(stock)).isPositive();
+            assertThat(stock.total()).isEqualTo(1);
+        }
+    }
+}

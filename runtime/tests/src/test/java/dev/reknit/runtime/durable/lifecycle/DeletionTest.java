@@ -1,0 +1,213 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.LentFolder;
+import dev.reknit.runtime.durable.Stock;
+import dev.reknit.runtime.durable.World;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.testkit.crash.CrashScenario;
+import dev.reknit.testkit.crash.CrashSuite;
+import dev.reknit.testkit.crash.SimulatedDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Objects that are deleted for good: nothing of them is left, whatever happens meanwhile, and others lose nothing. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class DeletionTest {
+    private static final long NOTHING_UNSAFE_KEPT = 0;
+    private static final String KEY = "ann@example.org";
+    private static final String ITEM = "a confession";
+
+    private final SimulatedDisk disk = new SimulatedDisk();
+
+    /** The names of the files that have something of the object. */
+    private static List<String> traces(Folder folder) throws IOException {
+        List<String> found = new ArrayList<>();
+        for (String name : folder.list()) {
+            try (var file = folder.open(name)) {
+                ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+                int unused = file.read(0, bytes);
+                String text = new String(bytes.array(), StandardCharsets.ISO_8859_1);
+                if (text.contains(KEY) || text.contains(ITEM)) {
+                    found.add(name);
+                }
+            }
+        }
+        return found;
+    }
+
+    private List<String> traces() {
+        List<String> found = new ArrayList<>();
+        disk.files().forEach((name, bytes) -> {
+            String text = new String(bytes, StandardCharsets.ISO_8859_1);
+            if (text.contains(KEY) || text.contains(ITEM)) {
+                found.add(name);
+            }
+        });
+        return found;
+    }
+
+    private static void use(Stock stock, Stock other, int rounds) {
+        for (int i = 0; i < rounds; i++) {
+            stock.add(ITEM, 1);
+            other.add("nut", 1);
+            if (i % 7 == 6) {
+                Checkpoints.checkpoint(i % 2 == 0 ? stock : other);
+            }
+        }
+    }
+
+    @Test
+    void deletedObject_isInNoFile_andOthersGoOn() {
+        World world = new World(disk);
+        Stock stock = new Stock(KEY);
+        Stock other = new Stock("bob");
+        use(stock, other, 60);
+        assertThat(traces()).hasSizeGreaterThan(2);
+        Checkpoints.delete(Stock.class, KEY);
+        assertThat(traces()).isEmpty();
+        assertThat(Checkpoints.keys(Stock.class)).containsExactly("bob");
+        assertThatThrownBy(() -> stock.add(ITEM, 1)).hasMessageContaining("was deleted; construct another object");
+        assertThatThrownBy(() -> stock.count(1)).hasMessageContaining("was deleted; construct another object");
+        Stock anew = new Stock(KEY);
+        assertThat(anew.total()).isZero();
+        anew.add("bolt", 5);
+        other.add("nut", 1);
+        String then = other.toString();
+        world.crash(disk, NOTHING_UNSAFE_KEPT);
+        try (World after = new World(disk)) {
+            assertThat(new Stock("bob")).hasToString(then);
+            assertThat(new Stock(KEY).total()).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void objectsThatAreNotAlive_canBeDeletedTogether() {
+        try (World world = new World(disk)) {
+            use(new Stock(KEY), new Stock("bob"), 30);
+            use(new Stock("carl"), new Stock("dora"), 30);
+        }
+        try (World world = new World(disk)) {
+            Checkpoints.delete(Stock.class, KEY, "carl", "nobody");
+            assertThat(traces()).isEmpty();
+            assertThat(Checkpoints.keys(Stock.class)).containsExactly("bob", "dora");
+        }
+        try (World world = new World(disk)) {
+            assertThat(new Stock("bob").total()).isEqualTo(30);
+            assertThat(new Stock("dora").total()).isEqualTo(30);
+            assertThat(new Stock("carl").total()).isZero();
+        }
+    }
+
+    @Test
+    void fileThatNobodyCanRead_keepsFromDeleting() {
+        try (World world = new World(disk)) {
+            use(new Stock(KEY), new Stock("bob"), 10);
+            disk.put("00000000000000000009.snapshot.damaged", KEY.getBytes(StandardCharsets.UTF_8));
+            assertThatThrownBy(() -> Checkpoints.delete(Stock.class, KEY))
+                    .isInstanceOf(StoreException.class)
+                    .hasMessageContaining("Nothing was deleted")
+                    .hasMessageContaining("00000000000000000009.snapshot.damaged");
+        }
+        try (World world = new World(disk)) {
+            assertThat(new Stock(KEY).total()).isEqualTo(10);
+        }
+    }
+
+    /** One object is deleted in the middle of the life of two; who was told that it is deleted finds nothing of it in any file. */
+    static final class Deleting implements CrashScenario {
+        private long bob;
+        private long bobBegun;
+        private boolean begun;
+        private boolean deleted;
+
+        @Override
+        public void work(Folder folder) {
+            run(folder, () -> {
+                Stock stock = new Stock(KEY);
+                Stock other = new Stock("bob");
+                for (int i = 0; i < 8; i++) {
+                    stock.add(ITEM, 1);
+                    add(other);
+                    if (i == 3) {
+                        Checkpoints.checkpoint(stock);
+                    }
+                    if (i == 5) {
+                        Checkpoints.checkpoint(other);
+                    }
+                }
+                begun = true;
+                Checkpoints.delete(Stock.class, KEY);
+                deleted = true;
+                add(other);
+            });
+            check(folder);
+        }
+
+        @Override
+        public void recover(Folder folder) {
+            run(folder, () -> {
+                Stock other = new Stock("bob");
+                assertThat(other.total()).isBetween(bob, bobBegun);
+                bob = other.total();
+                bobBegun = bob;
+                if (begun) {
+                    long total = new Stock(KEY).total();
+                    assertThat(total).isIn(0L, deleted ? 0L : 8L);
+                    deleted = total == 0; // The opening has gone on with it.
+                    check(folder);
+                    Checkpoints.delete(Stock.class, KEY);
+                    deleted = true;
+                }
+                add(other);
+            });
+            check(folder);
+        }
+
+        private void add(Stock other) {
+            bobBegun++;
+            other.add("nut", 1);
+            bob = bobBegun;
+        }
+
+        private void check(Folder folder) {
+            try {
+                assertThat(deleted ? traces(folder) : List.of()).isEmpty();
+            } catch (IOException crashed) {
+                throw new StoreException("crashed", crashed);
+            }
+        }
+
+        private static void run(Folder folder, Runnable process) {
+            World world = new World(new LentFolder(folder));
+            try {
+                process.run();
+            } catch (StoreException crashed) {
+                world.vanish();
+                throw crashed;
+            }
+            world.close();
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void crashAtEachOperation_leavesAllOrNothingOfIt() {
+        CrashSuite suite = CrashSuite.of(Deleting::new);
+        CrashSuite.Report report = Boolean.getBoolean("reknit.slow")
+                ? suite.seeds(0, 6).secondCrashes(20).run()
+                : suite.seeds(0, 2).operations(17).secondCrashes(500).run();
+        assertThat(report.operations()).isGreaterThan(60);
+    }
+}

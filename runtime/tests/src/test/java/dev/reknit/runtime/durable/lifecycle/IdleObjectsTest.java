@@ -1,0 +1,102 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.Stock;
+import dev.reknit.runtime.durable.World;
+import dev.reknit.runtime.event.CheckpointEvent;
+import dev.reknit.runtime.store.FolderStore;
+import dev.reknit.testkit.crash.SimulatedDisk;
+import java.util.Comparator;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** While an object is not used, others go on, and the log is cut off behind its checkpoint. Then it is used again, and made anew in the same process. */
+class IdleObjectsTest {
+    private static final long NOTHING_UNSAFE_KEPT = 0;
+
+    private final SimulatedDisk disk = new SimulatedDisk();
+    private final FolderStore store = World.open(disk.open());
+
+    @Checkpointed(name = "purse")
+    static final class Purse {
+        private long cents;
+
+        @Journaled
+        long add(long more) {
+            if (more != 0) {
+                cents += more;
+            }
+            return cents;
+        }
+    }
+
+    /** With a heap full of the garbage of other tests, no collection would be asked for. */
+    @BeforeEach
+    void emptyTheHeap() {
+        System.gc();
+    }
+
+    private Purse idle() {
+        Purse idle = new Purse();
+        idle.add(1);
+        Checkpoints.checkpoint(idle);
+        long position = Checkpoints.status(idle).position();
+        Stock busy = new Stock("busy");
+        for (int i = 0; i < 50; i++) {
+            busy.add("bolt", 1);
+            Checkpoints.checkpoint(busy);
+        }
+        assertThat(store.first()).isGreaterThan(position + 1);
+        return idle;
+    }
+
+    private void assertGoesOnFrom(long cents, World world) {
+        assertThat(new Purse().add(4)).isEqualTo(cents + 4);
+        world.crash(disk, NOTHING_UNSAFE_KEPT);
+        try (World after = new World(disk)) {
+            assertThat(new Purse().add(8)).isEqualTo(cents + 12);
+        }
+    }
+
+    @Test
+    void releasedAfterACallThatChangesNothing_goesOn() {
+        World world = new World(store);
+        Purse purse = idle();
+        purse.add(0);
+        Checkpoints.release(purse);
+        assertGoesOnFrom(1, world);
+    }
+
+    @Test
+    void letGoAfterACall_goesOn() {
+        World world = new World(store);
+        idle().add(2);
+        assertGoesOnFrom(3, world);
+    }
+
+    @Test
+    void releasedIntoADamagedFile_goesOnFromTheCheckpointInTheLog() {
+        World world = new World(store);
+        Purse purse = idle();
+        purse.cents += 10;
+        purse.add(2);
+        Checkpoints.release(purse);
+        damageNewestCheckpoint();
+        assertGoesOnFrom(13, world);
+        assertThat(world.events(CheckpointEvent.Damaged.class)).isNotEmpty();
+    }
+
+    private void damageNewestCheckpoint() {
+        String newest = disk.files().keySet().stream()
+                .filter(each -> each.endsWith(".snapshot"))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        byte[] bytes = disk.files().get(newest);
+        bytes[bytes.length / 2] ^= 1;
+        disk.put(newest, bytes);
+    }
+}

@@ -1,0 +1,149 @@
+package dev.reknit.runtime.durable.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.Atomic;
+import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
+import dev.reknit.Key;
+import dev.reknit.Recover;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.Trolley;
+import dev.reknit.runtime.durable.World;
+import dev.reknit.testkit.crash.SimulatedDisk;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** {@link Checkpoints#get} and its relatives. */
+class KeyedAccessTest {
+    private final SimulatedDisk disk = new SimulatedDisk();
+    private World world = new World(disk);
+
+    @Checkpointed(recover = Recover.MANUAL)
+    static final class Seat {
+        @Key
+        private final long number;
+
+        private String guest = "";
+
+        Seat(long number) {
+            this.number = number;
+        }
+
+        @Journaled
+        void book(String name) {
+            guest = name;
+        }
+    }
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private void crash() {
+        world.crash(disk, 0);
+        world = new World(disk);
+    }
+
+    @Test
+    void concurrentRequests_loadOneObjectOnce() throws Exception {
+        Trolley.of("ann").count();
+        crash();
+        AtomicInteger loads = new AtomicInteger();
+        CyclicBarrier start = new CyclicBarrier(8);
+        Callable<Long> request = () -> {
+            try (var bound = world.environment().bind()) {
+                start.await();
+                return Checkpoints.get(Trolley.class, "ann", key -> {
+                            loads.incrementAndGet();
+                            return new Trolley(key);
+                        })
+                        .count();
+            }
+        };
+        ExecutorService threads = Executors.newFixedThreadPool(8);
+        List<Long> counts = new ArrayList<>();
+        for (Future<Long> each : threads.invokeAll(Collections.nCopies(8, request))) {
+            counts.add(each.get());
+        }
+        threads.shutdown();
+        assertThat(counts).containsExactlyInAnyOrder(2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L);
+        assertThat(loads).hasValue(1);
+    }
+
+    @Test
+    void constructedObject_isTheOneUntilItIsReleased() {
+        Trolley constructed = new Trolley("ann");
+        constructed.add("tea");
+        assertThat(Trolley.of("ann")).isSameAs(constructed);
+        Checkpoints.release(constructed);
+        assertThat(Trolley.of("ann")).isNotSameAs(constructed);
+        assertThat(Trolley.of("ann").articles()).containsExactly("tea");
+    }
+
+    @Test
+    void find_createsNothing() {
+        Trolley.of("ann").add("tea");
+        crash();
+        assertThat(Checkpoints.find(Trolley.class, "bob")).isEmpty();
+        assertThat(Checkpoints.statuses()).isEmpty();
+        assertThat(Checkpoints.find(Trolley.class, "ann").map(Trolley::articles))
+                .hasValue(List.of("tea"));
+    }
+
+    @Test
+    void removedObject_rejectsChangesAndStaysRemoved() {
+        Trolley removed = Trolley.of("ann");
+        removed.add("tea");
+        assertThat(Checkpoints.remove(Trolley.class, "ann")).isTrue();
+        assertThat(Checkpoints.remove(Trolley.class, "ann")).isFalse();
+        assertThatThrownBy(() -> removed.add("milk")).isInstanceOf(IllegalStateException.class);
+        crash();
+        assertThat(Checkpoints.keys(Trolley.class, null, 10)).isEmpty();
+        assertThat(Trolley.of("ann").articles()).isEmpty();
+    }
+
+    @Test
+    void numericKey_mayBeAnyWholeNumberOrItsText() {
+        Checkpoints.get(Seat.class, 7).book("ann");
+        crash();
+        assertThat(Checkpoints.get(Seat.class, "7")).isSameAs(Checkpoints.get(Seat.class, 7L));
+        assertThat(Checkpoints.get(Seat.class, 7).guest).isEqualTo("ann");
+        assertThatThrownBy(() -> Checkpoints.get(Seat.class, 7.5)).hasMessageContainingAll("is a long", "Double 7.5");
+    }
+
+    @Test
+    void wrongFactory_failsWithTheReason() {
+        assertThatThrownBy(() -> Checkpoints.get(Trolley.class, "ann", key -> new Trolley("bob")))
+                .hasMessageContainingAll("\"ann\" was requested", "\"bob\"");
+        assertThatThrownBy(() -> Checkpoints.get(Trolley.class, "ann", Trolley::of))
+                .hasMessageContaining("its own factory");
+        assertThat(Trolley.of("ann").count()).isOne();
+    }
+
+    @Atomic
+    static void addAndFail() {
+        Trolley.of("ann").add("tea");
+        throw new IllegalArgumentException();
+    }
+
+    @Test
+    void objectLoadedByAFailedAtomicCall_staysUsable() {
+        assertThatThrownBy(KeyedAccessTest::addAndFail).isInstanceOf(IllegalArgumentException.class);
+        assertThat(Checkpoints.statuses()).hasSize(1);
+        Trolley.of("ann").add("milk");
+        crash();
+        assertThat(Trolley.of("ann").articles()).containsExactly("milk");
+    }
+}

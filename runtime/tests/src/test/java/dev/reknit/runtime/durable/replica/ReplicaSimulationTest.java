@@ -1,0 +1,46 @@
+package dev.reknit.runtime.durable.replica;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.runtime.store.Mutant;
+import dev.reknit.runtime.store.Mutation;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Whatever happens to replicas, answers are right and what was acknowledged is there; and defects that break that are found. */
+@Tag("integration")
+class ReplicaSimulationTest {
+    private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
+
+    @Test
+    void replicasBreakAndLie_promisesHold() {
+        ReplicaSimulation.run(
+                Long.getLong("reknit.seed", System.nanoTime()), Integer.getInteger("reknit.seeds", SLOW ? 10_000 : 10));
+    }
+
+    @Test
+    void checkpointOfAFormerPrimaryIsTakenBack_theMarkIsOfTheObject() {
+        ReplicaSimulation.run(1952, 1);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "changes from outside are not noticed, UnsavedState, tell, strayed",
+        "a standby keeps a call that was taken back, ReplicaCall$RepeatedUndo, undo, strayed",
+        "a standby that has missed a change is trusted, ReplicaSet, findStrays, fallBehind",
+        "a successor builds on the numbers of another, ReplicaCall, promote, succeed"
+    })
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    void defect_isFound(String name, String type, String method, String called) {
+        Mutant mutant = new Mutant(List.of(new Mutation(type, method, Set.of(called), Mutation.SKIPPED)));
+
+        assertThatThrownBy(() -> mutant.run(ReplicaSimulation.class))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageStartingWith("seed ");
+    }
+}
