@@ -46,12 +46,12 @@ public final class Breakers {
         return chosen.computeIfAbsent(new Named(name), Chosen::new);
     }
 
-    /** A plan is being made, and with it what it keeps. */
+    /** Applies the pending commands to the breakers of a plan that is being built. */
     void planned(PlanContext context) {
         chosen.values().forEach(each -> each.planned(context));
     }
 
-    /** What was forced and is no breaker of anything that was called. */
+    /** Returns the selections that matched no breaker of any called method. */
     List<Chosen> unmatched() {
         return chosen.values().stream().filter(each -> !each.matched).toList();
     }
@@ -115,7 +115,9 @@ public final class Breakers {
             apply(Control::disable);
         }
 
-        /** Opens the breakers as failures would. The delay begins now, or with the first call if there has been none. */
+        /**
+         * Opens the breakers as failures would. The delay begins now, or with the first call if there has been none.
+         */
         public void open() {
             apply(Control::open);
         }
@@ -132,7 +134,7 @@ public final class Breakers {
 
         private void apply(Consumer<Control> change) {
             command = new Command(change, ConcurrentHashMap.newKeySet());
-            // Existing plans are made again, and so reach planned().
+            // Existing plans are rebuilt, and so reach planned().
             environment.replan();
         }
 

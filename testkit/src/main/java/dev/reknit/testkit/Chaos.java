@@ -74,7 +74,7 @@ public final class Chaos {
         environment.replan();
     }
 
-    /** The policy that strikes attempts of a method; null if nothing does. */
+    /** Returns the policy that injects faults into a method's attempts, or null if no fault matches the method. */
     @Nullable
     Policy around(PlanContext context) {
         List<Fault> meant = faults.stream()
@@ -83,7 +83,7 @@ public final class Chaos {
         return meant.isEmpty() ? null : new ChaosPolicy(this, meant);
     }
 
-    /** What strikes the next attempt; null if nothing does. */
+    /** Returns the combined faults for the next attempt, or null if none applies. */
     @Nullable
     Strike next(List<Fault> meant) {
         Strike strike = null;
@@ -102,12 +102,12 @@ public final class Chaos {
         return hanging;
     }
 
-    /** Faults that were for nothing that was called. */
+    /** Returns the faults that matched no called method. */
     List<Fault> unmatched() {
         return faults.stream().filter(each -> !each.isMatched()).toList();
     }
 
-    /** The test has ended: what hangs goes on. */
+    /** Releases the hanging attempts. Called when the test has ended. */
     void end() {
         hanging.end();
     }

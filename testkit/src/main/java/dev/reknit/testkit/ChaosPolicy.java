@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Strikes attempts of one method. Every call takes the detour, so that each attempt is made by an invoker. */
+/**
+ * Injects faults into the attempts of one method. Every call takes the slow path, so that each attempt passes through
+ * an invoker.
+ */
 final class ChaosPolicy implements Policy {
     private final Chaos chaos;
     private final List<Fault> faults;

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 
-/** What strikes attempts, and which; counts them. Safe for use by several threads. */
+/** One installed fault: its effect, and the attempts that it applies to. Counts the attempts. Thread-safe. */
 final class Fault {
     private final String place;
     private final BiPredicate<Guarded, Class<?>> selection;
@@ -14,7 +14,7 @@ final class Fault {
     private final AtomicInteger attempts = new AtomicInteger();
     private volatile boolean matched;
 
-    /** Adds what it does to what other faults do. */
+    /** Adds this fault's effect to that of other faults. */
     interface Effect {
         Strike on(Strike strike);
     }
@@ -32,12 +32,12 @@ final class Fault {
         return meant;
     }
 
-    /** Whether it was for anything that was called. */
+    /** Returns whether the fault has matched any called method. */
     boolean isMatched() {
         return matched;
     }
 
-    /** Counts an attempt, and says whether it is struck. */
+    /** Counts an attempt, and returns whether the fault applies to it. */
     boolean strikes(RandomGenerator random) {
         return plan.strikes(attempts.incrementAndGet(), random.nextDouble());
     }

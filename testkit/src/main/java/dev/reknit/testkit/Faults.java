@@ -18,13 +18,13 @@ public final class Faults {
     private final BiPredicate<Guarded, Class<?>> selection;
     private final Plan plan;
 
-    /** Says of each attempt whether it is struck. */
+    /** Decides whether a fault applies to an attempt. */
     interface Plan {
         /**
-         * Asked once for each attempt.
+         * Called once for each attempt.
          *
-         * @param number of the attempt, from 1
-         * @param chance even, from 0 to less than 1
+         * @param number the number of the attempt, from 1
+         * @param chance a uniform random value, from 0 to less than 1
          */
         boolean strikes(int number, double chance);
     }

@@ -38,7 +38,7 @@ final class Hanging {
         notifyAll();
     }
 
-    /** Interrupts those that hang, and waits until they go on. */
+    /** Interrupts the hanging threads, and waits until they have resumed. */
     synchronized void end() {
         ended = true;
         threads.forEach(Thread::interrupt);

@@ -104,7 +104,7 @@ public final class ReknitExtension implements BeforeEachCallback, AfterEachCallb
         return declared != 0 ? declared : ThreadLocalRandom.current().nextLong();
     }
 
-    /** Tells the seed in the stack trace of a failure, where every runner and build tool shows it. */
+    /** Puts the seed into the stack trace of a failure, where every runner and build tool shows it. */
     private static final class Seed extends Throwable {
         private static final long serialVersionUID = 1;
 

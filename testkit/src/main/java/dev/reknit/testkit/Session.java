@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What one test has: its environment, bound to its thread from {@link #begin} to {@link #end}. */
+/** The state of one test: its environment, bound to its thread from {@link #begin} to {@link #end}. */
 final class Session {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -66,7 +66,7 @@ final class Session {
         return new Session(time, seed);
     }
 
-    /** Lets go on what hangs, closes what was opened, and puts back what was bound to the thread before. */
+    /** Releases hanging attempts, closes the resources, and restores the thread's previous environment. */
     void end() {
         chaos.end();
         try (binding;
@@ -98,12 +98,12 @@ final class Session {
         return seed;
     }
 
-    /** Whether {@link #give} has something of a type. */
+    /** Returns whether {@link #give} can supply a parameter of this type. */
     static boolean gives(Class<?> type) {
         return GIVEN.contains(type);
     }
 
-    /** What there is of a type, which {@link #gives} says there is. */
+    /** Returns the parameter value for a type that {@link #gives} accepts. */
     Object give(Class<?> type) {
         if (type == VirtualTime.class) {
             return time;
@@ -158,7 +158,7 @@ final class Session {
         }
     }
 
-    /** Those that were interrupted get a moment to notice. */
+    /** Counts the attempts that still run, after giving interrupted ones a moment to end. */
     private int attemptsLeft() {
         for (long began = System.nanoTime(); System.nanoTime() - began < PATIENCE_NANOS; ) {
             if (environment.attemptsOnOwnThreads() == 0) {

@@ -3,9 +3,9 @@ package dev.reknit.testkit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of one attempt: it waits, then hangs, or fails, or goes on to the body.
+ * The combined effect of the faults on one attempt: a delay, and then a hang, a failure or the body.
  *
- * @param failure what it fails with; null if it does not
+ * @param failure the exception to throw; null for none
  */
 record Strike(long delayNanos, boolean hangs, @Nullable Throwable failure) {
     static final Strike NONE = new Strike(0, false, null);

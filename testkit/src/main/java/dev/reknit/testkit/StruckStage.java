@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** The stage of an attempt that begins later; to cancel it cancels the wait, or the attempt. */
+/** The stage of a delayed attempt. Cancelling it cancels the delay, or the attempt. */
 final class StruckStage extends CompletableFuture<@Nullable Object> {
     private volatile @Nullable Cancellable wait;
     private volatile @Nullable Future<?> attempt;
@@ -18,7 +18,7 @@ final class StruckStage extends CompletableFuture<@Nullable Object> {
         }
     }
 
-    /** Does as what the attempt returned. */
+    /** Completes this stage with the outcome of the attempt's result. */
     void follow(@Nullable Object returned) throws Exception {
         if (returned instanceof CompletionStage<?> stage) {
             attempt = stage.toCompletableFuture();

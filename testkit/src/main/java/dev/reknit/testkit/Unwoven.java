@@ -18,13 +18,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says of classes that a test uses that their policies do nothing, since nobody wove them: an IDE compiled them by itself, or their module has
- * no plugin. It is told with a failure of the test, in its stack trace; a test that succeeds may have no need of policies.
+ * Reports that classes which a test uses are annotated but not woven: an IDE compiled them, or their module has no
+ * plugin. It is attached only to the failure of a test, since a test that succeeds may not need the policies.
  */
 final class Unwoven extends Throwable {
     private static final long serialVersionUID = 1;
 
-    /** What AspectJ's compiler and agent add to a class begins so, or has this in its name. */
+    /** The markers in the names of members that AspectJ's compiler and agent add. */
     private static final List<String> BY_ASPECTJ = List.of("ajc$", "_aroundBody");
 
     private Unwoven(Set<Class<?>> classes) {
@@ -37,7 +37,7 @@ final class Unwoven extends Throwable {
                 false);
     }
 
-    /** Looks at the classes that the code of a test names; null if there is nothing to say. */
+    /** Checks the classes that a test's code refers to. Returns null if all annotated ones are woven. */
     static @Nullable Unwoven of(Class<?> test) {
         Set<Class<?>> found = new TreeSet<>(Comparator.comparing(Class::getName));
         for (String name : named(test)) {

@@ -38,7 +38,7 @@ public final class VirtualTime implements Clock, Scheduler {
 
     private final boolean autoAdvance;
 
-    /** Guards all fields below; what waits for time to pass, or for something to happen, waits on it. */
+    /** Guards all fields below. Threads that wait for time or for an event wait on it. */
     private final Object lock = new Object();
 
     private final PriorityQueue<Task> tasks =
@@ -51,7 +51,7 @@ public final class VirtualTime implements Clock, Scheduler {
     private long scheduled;
     private int sleepers;
 
-    /** How many moves of time this thread is within: a task may sleep, and so move time itself. */
+    /** How deeply this thread is nested in advances of time: a task may sleep, and so advance time itself. */
     private final ThreadLocal<Integer> moving = ThreadLocal.withInitial(() -> 0);
 
     private record Task(long dueNanos, long number, Runnable work) {}
@@ -251,9 +251,9 @@ public final class VirtualTime implements Clock, Scheduler {
     }
 
     /**
-     * Runs what is due up to a time, then makes it that time.
+     * Runs the tasks that are due up to a time, and then sets the clock to that time.
      *
-     * @param sleeping whether the thread is to stop where an interrupt reaches it, as a sleep does
+     * @param sleeping whether an interrupt ends the advance, as it ends a sleep
      */
     private void moveTo(long nanos, boolean sleeping) throws InterruptedException {
         moving.set(moving.get() + 1);

@@ -5,18 +5,18 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The bytes of one file: those that are safe, and the changes since. Guarded by its disk. */
+/** The contents of one file: the durable bytes, and the changes since. Guarded by its disk. */
 final class Content {
     private byte[] safe = {};
     private byte[] seen = {};
 
-    /** Not forced yet. */
+    /** The changes that are not yet fsynced. */
     private final List<Change> pending = new ArrayList<>();
 
-    /** Not written by a force that failed, and never again. */
+    /** The changes that a failed fsync did not write, and that no later one will. */
     private final List<Change> dropped = new ArrayList<>();
 
-    /** A write, or, if there are no bytes, a truncation to an offset. */
+    /** A write of bytes at an offset, or a truncation to that offset. */
     private record Change(long time, int offset, byte[] bytes, boolean isTruncation) {
         byte[] applied(byte[] to) {
             if (isTruncation) {
@@ -27,7 +27,7 @@ final class Content {
             return grown;
         }
 
-        /** What is left of it, and the size that the file got by it if that is left. */
+        /** Applies the sectors of this change that survive a crash. The new file size may survive independently. */
         byte[] applied(byte[] to, int sector, Loss loss) {
             if (isTruncation) {
                 return loss.keeps(time) ? applied(to) : to;
@@ -91,7 +91,7 @@ final class Content {
         pending.clear();
     }
 
-    /** As operating systems do it: what could not be written is taken for written from then on. */
+    /** Simulates a failed fsync: as in operating systems, the unwritten pages are marked clean. */
     void failToForce() {
         dropped.addAll(pending);
         pending.clear();

@@ -3,8 +3,9 @@ package dev.reknit.testkit.crash;
 import java.util.Random;
 
 /**
- * What a crash takes of that which was not forced. Six ways, by the seed: nothing is kept; all is; all is, in the system's
- * memory, since only the process went down; each sector and entry by a coin; the earlier changes, the last of them torn; the later ones.
+ * Decides which changes without an fsync survive a crash. The seed selects one of six patterns: none; all; all, still
+ * in the page cache because only the process died; each sector and directory entry at random; the earlier changes, with
+ * the last one torn; or the later changes.
  */
 final class Loss {
     private enum Way {
@@ -35,7 +36,7 @@ final class Loss {
         return way == Way.PROCESS_ONLY;
     }
 
-    /** Whether one sector or entry that was changed at a time is as it was changed. */
+    /** Returns whether a sector or directory entry that was changed at this time survives. */
     boolean keeps(long time) {
         return switch (way) {
             case NOTHING_KEPT -> false;

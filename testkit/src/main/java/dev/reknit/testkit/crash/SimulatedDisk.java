@@ -42,7 +42,7 @@ public final class SimulatedDisk {
     private boolean struck;
     private String last = "nothing";
 
-    /** A change of the folder: one name gone, another there; each may be null. */
+    /** A change of the folder: a name that is removed, and one that is added. Either may be null. */
     private record Entry(
             long time,
             @Nullable String gone,
@@ -170,7 +170,7 @@ public final class SimulatedDisk {
         safe.put(name, content);
     }
 
-    /** Begins an operation: counts it, and fails where that was asked for. */
+    /** Begins an operation: checks that the process is running, and counts the operation. */
     void begin(SimulatedFolder by, String operation) throws IOException {
         by.checkRunning();
         operations++;
@@ -180,7 +180,7 @@ public final class SimulatedDisk {
         time++;
     }
 
-    /** Ends an operation of which nothing was done if it fails. */
+    /** Throws if a crash or a fault is scheduled for the current operation. */
     void strike(SimulatedFolder by) throws IOException {
         if (crashAt > 0 && operations >= crashAt) {
             struck = true;
@@ -200,7 +200,7 @@ public final class SimulatedDisk {
         return operations == faultAt;
     }
 
-    /** How much of a write is done before it fails. */
+    /** Returns how many bytes of the current write are applied, given any scheduled fault. */
     int partOfWrite(int length) {
         return !isFaulty() ? length : fault == Fault.SHORT_WRITE ? length / 2 : 0;
     }

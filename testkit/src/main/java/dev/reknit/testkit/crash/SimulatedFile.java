@@ -76,7 +76,7 @@ final class SimulatedFile implements DataFile {
         }
     }
 
-    /** Counts for nothing: closing a file says nothing about its bytes. */
+    /** Does not count as an operation: closing a file makes none of its bytes durable. */
     @Override
     public void close() {
         synchronized (disk) {

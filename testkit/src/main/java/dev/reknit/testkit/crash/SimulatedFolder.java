@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one process sees of a {@link SimulatedDisk}. Changes are made before the crash in them, since a crash in the middle may
- * leave any part of them; that is decided with all else that was not forced.
+ * One process's view of a {@link SimulatedDisk}. An operation is applied before a crash scheduled in it is thrown,
+ * since a crash may leave any part of it. The disk then decides what survives, as for all other changes without an
+ * fsync.
  */
 final class SimulatedFolder implements Folder {
     private final SimulatedDisk disk;

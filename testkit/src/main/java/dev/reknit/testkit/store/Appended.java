@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** The records of a test, to be compared with what a store gives back. For one thread. */
+/** The records that a test has appended, for comparison with the store's contents. Not thread-safe. */
 final class Appended {
     private final Random random = new Random(4711);
     private final List<Entry> entries = new ArrayList<>();

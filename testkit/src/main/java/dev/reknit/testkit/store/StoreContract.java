@@ -78,7 +78,7 @@ public abstract class StoreContract {
         return store;
     }
 
-    /** What this test has appended. */
+    /** Returns the records that this test has appended. */
     final Appended appended() {
         return appended;
     }
