@@ -19,7 +19,7 @@
             %regex[.*/(bulkhead|circuitbreaker|combinations|config|hedge|jmx|lock|ratelimit|scope|timeout|view)/.*Test.class],
             %regex[.*/durable/(.*/)?(AtomicUnit|CallersWithMonitors|DurableObject|GuardedWait|LettingGo|Outbox|Verification)Test.class]
         </virtual.threads.tests>
-        <virtual.threads.omitted>**/ColdStartTest.java,**/SetupErrorsTest.java</virtual.threads.omitted>
+        <virtual.threads.omitted>**/ColdStartTest.java,**/LateUseTest.java,**/SetupErrorsTest.java</virtual.threads.omitted>
         <unpublished>true</unpublished>
     </properties>
 
@@ -92,6 +92,7 @@
                     <includes>
                         <include>dev.reknit.runtime.AnnotationPlacesTest</include>
                         <include>dev.reknit.runtime.ColdStartTest</include>
+                        <include>dev.reknit.runtime.LateUseTest</include>
                         <include>dev.reknit.runtime.SetupErrorsTest</include>
                         <include>dev.reknit.runtime.StatePlacesTest</include>
                         <include>dev.reknit.runtime.TranslatingFutureTest</include>

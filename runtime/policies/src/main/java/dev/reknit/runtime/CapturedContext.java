@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class CapturedContext {
     private final Environment environment;
     private final Deadline deadline = Deadline.current();
-    private final @Nullable Telling telling = Telling.current();
+    private final @Nullable ListenerFrame listenerFrame = ListenerFrame.current();
     private final AttemptStack.@Nullable Entry attempt = AttemptStack.current();
     private final AttemptMark mark = AttemptMark.current();
     private final Captured context;
@@ -54,9 +54,9 @@ public final class CapturedContext {
     public @Nullable Object run(Task task) throws Throwable {
         Thread current = Thread.currentThread();
         ClassLoader before = current.getContextClassLoader();
-        Telling tellingBefore = Telling.current();
+        ListenerFrame frameBefore = ListenerFrame.current();
         current.setContextClassLoader(loader);
-        Telling.resume(telling);
+        ListenerFrame.setCurrent(listenerFrame);
         if (attempt != null) {
             AttemptStack.push(attempt);
         }
@@ -69,7 +69,7 @@ public final class CapturedContext {
             if (attempt != null) {
                 AttemptStack.pop();
             }
-            Telling.resume(tellingBefore);
+            ListenerFrame.setCurrent(frameBefore);
             current.setContextClassLoader(before);
         }
     }

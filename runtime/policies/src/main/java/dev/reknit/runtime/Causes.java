@@ -3,6 +3,7 @@ package dev.reknit.runtime;
 import dev.reknit.AllInstancesFailedException;
 import dev.reknit.BulkheadException;
 import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.FaultToleranceException;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.RateLimitException;
 import java.io.IOException;
@@ -32,19 +33,25 @@ final class Causes {
         List<Throwable> chain = new ArrayList<>(2);
         for (Throwable each = failure; each != null && chain.size() < MAX_DEPTH; each = each.getCause()) {
             chain.add(each);
-            if (each instanceof Error || each instanceof AllInstancesFailedException) {
+            if (each instanceof Error || isExhaustedPool(each)) {
                 break;
             }
         }
         return chain;
     }
 
+    /** Tests the superclass first, so that an application's own exception loads none of the policies' exceptions. */
+    static boolean isExhaustedPool(Throwable failure) {
+        return failure instanceof FaultToleranceException && failure instanceof AllInstancesFailedException;
+    }
+
     /** Returns the failures of the members if a pool is exhausted, and otherwise none. */
     static List<Throwable> members(Throwable failure) {
-        return failure instanceof AllInstancesFailedException all
-                ? all.failures().stream()
-                        .map(AllInstancesFailedException.InstanceFailure::failure)
-                        .toList()
+        return isExhaustedPool(failure)
+                ? ((AllInstancesFailedException) failure)
+                        .failures().stream()
+                                .map(AllInstancesFailedException.InstanceFailure::failure)
+                                .toList()
                 : List.of();
     }
 
@@ -66,8 +73,10 @@ final class Causes {
 
     /** Returns whether an exception, regardless of its causes, is thrown only before a request is sent. */
     static boolean precedesRequest(Throwable failure) {
-        return failsToConnect(failure)
-                || failure instanceof CircuitBreakerOpenException
+        if (!(failure instanceof FaultToleranceException)) {
+            return failsToConnect(failure);
+        }
+        return failure instanceof CircuitBreakerOpenException
                 || failure instanceof BulkheadException
                 || failure instanceof RateLimitException;
     }

@@ -10,6 +10,7 @@ import dev.reknit.TimeoutException;
 import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.client.HttpMessages;
+import dev.reknit.runtime.client.HttpTypes;
 import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.runtime.client.ReachedCode;
 import dev.reknit.runtime.client.ReadsHttp;
@@ -45,12 +46,15 @@ public final class Classification {
     /** For a method without settings. */
     public static final Classification DEFAULT = new Classification();
 
-    /** An answer for all policies but breakers, which cannot know whether the callee has failed. */
-    private static final Verdict UNREADABLE = new Verdict(false, Repeat.NEVER, Duration.ZERO);
+    /** A holder, so that calls that succeed load no verdict. */
+    private static final class Unreadable {
+        /** An answer for all policies but breakers, which cannot know whether the callee has failed. */
+        static final Verdict VERDICT = new Verdict(false, Repeat.NEVER, Duration.ZERO);
+    }
 
     private final Classifier[] classifiers;
-    private final OutcomePredicate failIf;
-    private final OutcomePredicate retryIf;
+    private final @Nullable OutcomePredicate failIf;
+    private final @Nullable OutcomePredicate retryIf;
     private final boolean causes;
     private final boolean closesDiscarded;
     private final boolean inspectsResults;
@@ -69,8 +73,8 @@ public final class Classification {
 
     private Classification() {
         classifiers = new Classifier[0];
-        failIf = OutcomePredicate.NONE;
-        retryIf = OutcomePredicate.NONE;
+        failIf = null;
+        retryIf = null;
         causes = false;
         closesDiscarded = true;
         inspectsResults = false;
@@ -108,8 +112,8 @@ public final class Classification {
         }
         Class<?> value = method.valueType();
         inspectsResults = value != Void.class
-                && (failIf.inspects(value)
-                        || retryIf.inspects(value)
+                && ((failIf != null && failIf.inspects(value))
+                        || (retryIf != null && retryIf.inspects(value))
                         || Arrays.stream(classifiers).anyMatch(each -> inspects(each, value)));
     }
 
@@ -177,7 +181,7 @@ public final class Classification {
     @SuppressWarnings("ReferenceEquality") // It equals ANSWER.
     public boolean isNeutral(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
         if (failure == null) {
-            return readsHttp && verdict(self, result, null) == UNREADABLE;
+            return readsHttp && verdict(self, result, null) == Unreadable.VERDICT;
         }
         try {
             return classifiers.length > 0
@@ -193,7 +197,7 @@ public final class Classification {
     @SuppressWarnings("ReferenceEquality") // It equals ANSWER.
     boolean isSuccess(@Nullable Object self, @Nullable Object result) {
         Verdict verdict = verdict(self, result, null);
-        return verdict.isAnswer() && verdict != UNREADABLE;
+        return verdict.isAnswer() && verdict != Unreadable.VERDICT;
     }
 
     /** Returns the longest delay that a classifier may ask for. */
@@ -270,7 +274,7 @@ public final class Classification {
     }
 
     private @Nullable Verdict ofSingle(@Nullable Object self, Throwable failure) {
-        if (failure instanceof AllInstancesFailedException) {
+        if (Causes.isExhaustedPool(failure)) {
             return Causes.members(failure).stream()
                     .map(each -> ofFailure(self, each, false))
                     .reduce(Classification::combine)
@@ -298,8 +302,8 @@ public final class Classification {
                 verdict =
                         thrown ? classifiers[i].classify((Throwable) outcome) : classifiers[i].classifyResult(outcome);
             }
-            Boolean fails = failIf.test(self, outcome);
-            Boolean retries = retryIf.test(self, outcome);
+            Boolean fails = failIf == null ? null : failIf.test(self, outcome);
+            Boolean retries = retryIf == null ? null : retryIf.test(self, outcome);
             if (fails != null || retries != null) {
                 return override(
                         verdict != null ? verdict : thrown ? Verdict.TRANSIENT : Verdict.ANSWER, fails, retries);
@@ -318,7 +322,7 @@ public final class Classification {
         if (unreadable.add(result.getName())) {
             Environment.current().publish(RuntimeCode.RESULT_NOT_READABLE.with(site, result.getName()));
         }
-        return UNREADABLE;
+        return Unreadable.VERDICT;
     }
 
     private static Verdict override(Verdict base, @Nullable Boolean fails, @Nullable Boolean retries) {
@@ -466,7 +470,7 @@ public final class Classification {
 
     /** Returns whether a policy's lists select a failure. An exhausted pool stands for the failures of its members. */
     public boolean matches(FailureMatcher lists, Throwable failure) {
-        if (!causes && !(failure instanceof AllInstancesFailedException)) {
+        if (!causes && !Causes.isExhaustedPool(failure)) {
             return lists.matches(failure);
         }
         List<Throwable> chain = causes ? Causes.of(failure) : List.of(failure);
@@ -507,7 +511,9 @@ public final class Classification {
             for (int i = 0; found == null && i < classifiers.length; i++) {
                 found = classifiers[i].resource(result);
             }
-            found = found != null || readsHttp ? found : HttpMessages.connection(result);
+            found = found != null || readsHttp || !HttpTypes.INSTANCE.get(result.getClass())
+                    ? found
+                    : HttpMessages.connection(result);
         } catch (RuntimeException broken) {
             report(broken);
         }

@@ -19,11 +19,6 @@ record CountedAdmission(
     /** Stands for {@link #QUIET}, of which woven code does not tell when the call leaves. */
     static final long COUNTED = Long.MIN_VALUE + 2;
 
-    /** The ticket that the policy itself gave. */
-    static long own(long ticket) {
-        return ticket == COUNTED ? QUIET : ticket;
-    }
-
     @Override
     public long enter(@Nullable Object self, @Nullable Object key) throws Throwable {
         int timedFor = sampling == null ? 0 : sampling.pick();

@@ -1,12 +1,6 @@
 package dev.reknit.runtime;
 
-import dev.reknit.Atomic;
-import dev.reknit.Checkpointed;
-import dev.reknit.Configured;
-import dev.reknit.Journaled;
 import dev.reknit.Key;
-import dev.reknit.Redundant;
-import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
@@ -14,6 +8,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,6 +33,11 @@ import org.jspecify.annotations.Nullable;
 public final class Declared {
     static final String OURS = Key.class.getPackageName();
 
+    /** The annotations that qualify the policies of a method. */
+    static final List<String> QUALIFIERS = List.of("Classify", "Idempotent");
+
+    private static final List<String> STATE_POLICIES = List.of("Checkpointed", "Journaled", "Atomic");
+
     private final Method method;
 
     /** The type where the search begins: the method's own, or an interface that inherits it. */
@@ -48,11 +48,11 @@ public final class Declared {
 
     private final @Nullable Guards guards;
 
-    // The methods and types from which the method may inherit an annotation, nearest first. Each list is computed once
-    // for
-    // all annotation types; a race only repeats that.
+    // The methods and types from which the method may inherit an annotation, nearest first, and the names of Reknit's
+    // annotations in all of them. Each is computed on first use; a race only repeats that.
     private volatile @Nullable List<AnnotatedElement> classPlaces;
     private volatile @Nullable List<AnnotatedElement> interfacePlaces;
+    private volatile @Nullable Set<String> mentioned;
 
     private Declared(Method method, Class<?> owner, @Nullable Method code, @Nullable Guards guards) {
         this.method = method;
@@ -101,9 +101,9 @@ public final class Declared {
 
     /** Whether a policy about attempts holds for the method, which may be abstract. */
     public boolean hasPolicies() {
-        return !PlanBuilder.policies(method).isEmpty()
+        return !PolicyFactories.namesOn(method).isEmpty()
                 || (owner != method.getDeclaringClass()
-                        && PlanBuilder.annotations().stream().anyMatch(each -> annotation(each) != null));
+                        && PolicyFactories.annotations().stream().anyMatch(each -> annotation(each) != null));
     }
 
     /** The names of the policies about attempts that the weaver has put around the method; empty if it has written none down. */
@@ -119,6 +119,24 @@ public final class Declared {
         return guards == null
                 ? MetaAnnotations.by(method, type) != null
                 : !Arrays.asList(guards.ofClass()).contains(type.getSimpleName());
+    }
+
+    /** See {@link Guarded#mentions}. */
+    boolean mentions(String simpleName) {
+        Set<String> names = mentioned;
+        if (names == null) {
+            List<AnnotatedElement> places = new ArrayList<>(List.of(method, owner, code == null ? method : code));
+            if (isMeantByClass()) {
+                places.addAll(classPlaces());
+                places.addAll(interfacePlaces());
+            }
+            names = new HashSet<>();
+            for (AnnotatedElement each : places) {
+                names.addAll(MetaAnnotations.mentionedBy(each));
+            }
+            mentioned = names;
+        }
+        return names.contains(simpleName);
     }
 
     /** The annotation of a type that holds for the method; null if there is none. */
@@ -137,7 +155,12 @@ public final class Declared {
     }
 
     private static boolean addsNoPolicy(Class<?> type) {
-        return type == Configured.class || Policies.QUALIFIERS.contains(type);
+        return ownName(type).equals("Configured") || QUALIFIERS.contains(ownName(type));
+    }
+
+    /** Returns the simple name of one of Reknit's annotations, else "". Comparing names loads no other annotation. */
+    private static String ownName(Class<?> type) {
+        return type.getPackageName().equals(OURS) ? type.getSimpleName() : "";
     }
 
     /** Returns the attributes of a policy's annotation that are written in the code or in a rule. */
@@ -174,14 +197,14 @@ public final class Declared {
 
     /** What counted when a class was woven in which nothing is written down. */
     private <A extends Annotation> @Nullable A ofClass(Class<A> type) {
-        return isMeantByClass() && type != Redundant.class
+        return isMeantByClass() && !ownName(type).equals("Redundant")
                 ? method.getDeclaringClass().getAnnotation(type)
                 : null;
     }
 
     /** Of those only the ones that others carry are written down. */
     private static boolean isAboutState(Class<?> type) {
-        return type == Checkpointed.class || type == Journaled.class || type == Atomic.class;
+        return STATE_POLICIES.contains(ownName(type));
     }
 
     private <A extends Annotation> @Nullable A sought(Class<A> type) {
@@ -215,7 +238,8 @@ public final class Declared {
             Class<? extends Annotation> type, List<AnnotatedElement> places) {
         for (AnnotatedElement each : places) {
             // Redundant on a class is about its objects.
-            if ((type != Redundant.class || each instanceof Method) && MetaAnnotations.bearer(each, type) != null) {
+            if ((!ownName(type).equals("Redundant") || each instanceof Method)
+                    && MetaAnnotations.bearer(each, type) != null) {
                 return each;
             }
         }

@@ -26,14 +26,15 @@ final class DeferredResults {
         if (type == CompletionStage.class || type == CompletableFuture.class || type == Future.class) {
             return null;
         }
-        boolean named = type.getTypeParameters().length > 0 && !isPlain(type.getName());
+        boolean named = !isPlain(type.getName()) && type.getTypeParameters().length > 0;
         ClassLoader loader = method.getDeclaringClass().getClassLoader();
         for (DeferredResult<?> each : named ? known(loader) : List.<DeferredResult<?>>of()) {
             if (each.type() == type) {
                 return each;
             }
         }
-        return FutureInterface.isAnswered(type) ? new FutureInterface(type) : null;
+        boolean isFuture = Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type);
+        return isFuture && FutureInterface.isAnswered(type) ? new FutureInterface(type) : null;
     }
 
     /** Recognizes a Kotlin suspend function without loading any class for it. */

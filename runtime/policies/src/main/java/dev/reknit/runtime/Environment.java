@@ -1,7 +1,6 @@
 package dev.reknit.runtime;
 
 import dev.reknit.runtime.config.Configuration;
-import dev.reknit.runtime.config.Inputs;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.Event;
@@ -12,6 +11,7 @@ import dev.reknit.runtime.event.Occurrence;
 import dev.reknit.runtime.event.OccurrenceListener;
 import dev.reknit.runtime.event.Slf4jListener;
 import dev.reknit.runtime.internal.ClosedOnShutdown;
+import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.metrics.Metrics;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Scheduler;
@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Environment {
     private static final Environment SYSTEM =
-            new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null, BrokenListeners.REPORT, true);
+            new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null, null, true);
 
     /** How many threads have an environment of their own; while none has, nobody looks for one. */
     private static final AtomicInteger BOUND = new AtomicInteger();
@@ -55,15 +56,18 @@ public final class Environment {
     private final Clock clock;
     private final Scheduler scheduler;
     private final @Nullable RandomGenerator random;
-    private final BiConsumer<Object, Throwable> brokenListeners;
+
+    /** Null to report them on stderr. */
+    private final @Nullable BiConsumer<Object, Throwable> brokenListeners;
+
     private final AtomicInteger bindings = new AtomicInteger();
     private final AtomicInteger strayAttempts = new AtomicInteger();
     private final States states;
     private final Map<Class<?>, Object> sharedParts = new ConcurrentHashMap<>();
     private volatile Map<Class<?>, Object> parts = new ConcurrentHashMap<>();
-    private final Configuration configuration = new Configuration(
-            Inputs.ofProgram(), PlanBuilder::configurable, this::publish, change -> replan(change::concerns));
-    private final Metrics metrics = new Metrics(this::countOtherwise, this::broken);
+    private final LazyConfiguration configuration = new LazyConfiguration(this);
+    private final Callbacks callbacks = new Callbacks();
+    private final Metrics metrics = new Metrics(callbacks, callbacks);
 
     /** The ways of methods here; those of the system's environment are with the gates themselves. */
     private final Map<Gate, WayCache> ways = new ConcurrentHashMap<>();
@@ -72,16 +76,23 @@ public final class Environment {
     private final List<Runnable> stateListeners = new CopyOnWriteArrayList<>();
 
     private volatile List<Listener> listeners = List.of();
+
+    /** Whether the log and the flight recorder have yet to be added to the listeners. */
+    private volatile boolean lacksDefaultListeners;
+
+    /** Whether stderr was removed as a listener, perhaps before it was added. Guarded by this. */
+    private boolean withoutErrorStream;
+
     private volatile boolean followed;
 
     /** Who wants spans, in the order in which they asked; guarded by this. */
     private final List<CallTrace.Subscription> tracings = new ArrayList<>();
 
     private volatile CallTrace.@Nullable Subscription tracing;
-    private volatile FaultInjection faults = FaultInjection.NONE;
+    private volatile @Nullable FaultInjection faults;
 
     /** One for the program, whatever its threads are bound to. */
-    private static volatile InstanceSource instances = type -> null;
+    private static volatile @Nullable InstanceSource instances;
 
     /** Made when it is first asked for: most programs have no use for one. */
     private volatile @Nullable Watch watch;
@@ -92,7 +103,7 @@ public final class Environment {
      * @param random where jitter comes from; null for each thread's own generator
      */
     public Environment(Clock clock, Scheduler scheduler, @Nullable RandomGenerator random) {
-        this(clock, scheduler, random, BrokenListeners.REPORT);
+        this(clock, scheduler, random, null, false);
     }
 
     /**
@@ -114,8 +125,9 @@ public final class Environment {
             Clock clock,
             Scheduler scheduler,
             @Nullable RandomGenerator random,
-            BiConsumer<Object, Throwable> brokenListeners,
+            @Nullable BiConsumer<Object, Throwable> brokenListeners,
             boolean isSystem) {
+        this.lacksDefaultListeners = isSystem;
         this.states = new States(isSystem);
         this.clock = clock;
         this.scheduler = scheduler;
@@ -124,11 +136,26 @@ public final class Environment {
     }
 
     static {
-        SystemTime.INSTANCE.onExhausted(threads -> SYSTEM.publish(new Event.ThreadsExhausted(threads)));
-        SYSTEM.configuration.watchedBy(SystemTime.INSTANCE);
-        Listener log = Slf4jListener.ifPresent().orElse(null);
-        SYSTEM.add(log != null ? log : ErrorStream.INSTANCE);
-        SYSTEM.add(new JfrListener());
+        SystemTime.INSTANCE.onExhausted(SYSTEM.callbacks);
+    }
+
+    /** Receives the reports of the metrics and of the thread pool. One class starts faster than three lambdas. */
+    private final class Callbacks implements Runnable, BiConsumer<Object, Throwable>, IntConsumer {
+        /** The counting of successes was switched on or off. */
+        @Override
+        public void run() {
+            updateFastPaths();
+        }
+
+        @Override
+        public void accept(Object meterListener, Throwable failure) {
+            broken(meterListener, failure);
+        }
+
+        @Override
+        public void accept(int busyThreads) {
+            publish(new Event.ThreadsExhausted(busyThreads));
+        }
     }
 
     /** Returns the application's environment, with the system clock and the application log. */
@@ -357,7 +384,7 @@ public final class Environment {
         return metrics;
     }
 
-    private void countOtherwise() {
+    private void updateFastPaths() {
         if (this == SYSTEM) {
             FastPaths.count(metrics.countsSuccesses() || followed);
         }
@@ -384,7 +411,7 @@ public final class Environment {
     private void traceByLatest() {
         CallTrace.Subscription latest = tracings.isEmpty() ? null : tracings.get(tracings.size() - 1);
         tracing = latest == null || latest.spans() == Tracing.Spans.NONE ? null : latest;
-        tell(listeners);
+        setListeners(listeners);
     }
 
     CallTrace.@Nullable Subscription tracing() {
@@ -392,7 +419,7 @@ public final class Environment {
     }
 
     void broken(Object listener, Throwable failure) {
-        brokenListeners.accept(listener, failure);
+        (brokenListeners != null ? brokenListeners : BrokenListeners.REPORT).accept(listener, failure);
     }
 
     /**
@@ -452,6 +479,10 @@ public final class Environment {
      * change is reported as an event, and the method keeps its plan. Only the system environment watches the file.
      */
     public Configuration configuration() {
+        return configuration.get();
+    }
+
+    LazyConfiguration lazyConfiguration() {
         return configuration;
     }
 
@@ -465,7 +496,7 @@ public final class Environment {
         replan(method -> true);
     }
 
-    private void replan(Predicate<Target> concerned) {
+    void replan(Predicate<Target> concerned) {
         GuardedField.configurationChanged();
         if (this == SYSTEM) {
             FastPaths.gates().forEach(each -> each.renew(concerned));
@@ -498,21 +529,25 @@ public final class Environment {
      * @hidden Internal; not part of the API.
      */
     public static InstanceSource instances() {
-        return instances;
+        InstanceSource source = instances;
+        return source != null ? source : type -> null;
     }
 
-    FaultInjection faults() {
-        return faults;
+    /** Returns the policy that injects a test's faults into a method; null for none. */
+    @Nullable
+    Policy faultsFor(PlanContext context) {
+        FaultInjection injection = faults;
+        return injection == null ? null : injection.around(context);
     }
 
     /** Adds a listener. Listeners receive events in the order in which they were added. */
     public synchronized void add(Listener listener) {
         List<Listener> more = new ArrayList<>(listeners);
         more.add(listener);
-        tell(more);
+        setListeners(more);
     }
 
-    private void tell(List<Listener> from) {
+    private void setListeners(List<Listener> from) {
         listeners = List.copyOf(from);
         boolean follows = tracing != null;
         for (Listener each : listeners) {
@@ -520,20 +555,51 @@ public final class Environment {
         }
         if (follows != followed) {
             followed = follows;
-            countOtherwise();
+            updateFastPaths();
         }
     }
 
     /** Removes a listener; without effect if it is not there. */
     public synchronized void remove(Listener listener) {
+        withoutErrorStream |= listener == ErrorStream.INSTANCE;
         List<Listener> fewer = new ArrayList<>(listeners);
         fewer.remove(listener);
-        tell(fewer);
+        setListeners(fewer);
+    }
+
+    /** Returns the listeners. The first event of the system environment adds the default ones. */
+    private List<Listener> listeners() {
+        if (lacksDefaultListeners) {
+            try {
+                StackReserve.require();
+                addDefaultListeners();
+            } catch (VirtualMachineError noRoom) {
+                // The next event tries again. A logging library whose initialization overflowed would stay broken.
+            }
+        }
+        return listeners;
+    }
+
+    /** Takes the lock only after SLF4J is initialized, which may run the application's code. */
+    private void addDefaultListeners() {
+        Listener log = Slf4jListener.ifPresent().orElse(null);
+        synchronized (this) {
+            if (lacksDefaultListeners) {
+                List<Listener> all = new ArrayList<>();
+                if (log != null || !withoutErrorStream) {
+                    all.add(log != null ? log : ErrorStream.INSTANCE);
+                }
+                all.add(new JfrListener());
+                all.addAll(listeners);
+                listeners = List.copyOf(all);
+                lacksDefaultListeners = false;
+            }
+        }
     }
 
     /** Returns whether any listener wants events of a type. Check it before creating an event. */
     public boolean wants(Class<? extends Event> type) {
-        for (Listener each : listeners) {
+        for (Listener each : listeners()) {
             if (wants(each, type)) {
                 return true;
             }
@@ -575,51 +641,31 @@ public final class Environment {
                     .get(event.getClass())
                     .count();
         }
-        Happening happening = new Happening(event, failure, run);
-        Telling current = Telling.current();
-        Telling cause = current != null || run == null ? current : run.causedBy();
-        for (Listener each : listeners) {
-            if (Telling.isBy(each, cause) || !wants(each, event.getClass())) {
+        ListenerFrame current = ListenerFrame.current();
+        ListenerFrame cause = current != null || run == null ? current : run.causedBy();
+        Occurrence occurrence = null;
+        for (Listener each : listeners()) {
+            if (ListenerFrame.contains(cause, each) || !wants(each, event.getClass())) {
                 continue;
             }
-            Telling.resume(new Telling(each, cause));
+            ListenerFrame.setCurrent(new ListenerFrame(each, cause));
             try {
-                happening.tell(each);
+                if (each instanceof OccurrenceListener timed) {
+                    occurrence = occurrence != null ? occurrence : occurrence(event, failure, run);
+                    timed.on(occurrence);
+                } else {
+                    each.on(event);
+                }
             } catch (Throwable broken) {
                 broken(each, broken);
             } finally {
-                Telling.resume(current);
+                ListenerFrame.setCurrent(current);
             }
         }
     }
 
-    /** An event, of which some listeners want to know when it happened and in which call. */
-    private final class Happening {
-        private final Event event;
-        private final @Nullable Throwable failure;
-        private final @Nullable Run run;
-        private @Nullable Occurrence occurrence;
-
-        Happening(Event event, @Nullable Throwable failure, @Nullable Run run) {
-            this.event = event;
-            this.failure = failure;
-            this.run = run;
-        }
-
-        void tell(Listener listener) {
-            if (listener instanceof OccurrenceListener timed) {
-                timed.on(occurrence());
-            } else {
-                listener.on(event);
-            }
-        }
-
-        private Occurrence occurrence() {
-            if (occurrence == null) {
-                long call = run == null ? CallNumbers.ofEvent(event, failure) : run.number();
-                occurrence = new Occurrence(event, clock.instant(), call);
-            }
-            return occurrence;
-        }
+    private Occurrence occurrence(Event event, @Nullable Throwable failure, @Nullable Run run) {
+        long call = run == null ? CallNumbers.ofEvent(event, failure) : run.number();
+        return new Occurrence(event, clock.instant(), call);
     }
 }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.FaultToleranceException;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -46,7 +47,22 @@ public final class FailureMatcher {
 
     /** Whether a failure is of a kind, or one of its causes is. */
     public static boolean isCausedBy(Throwable failure, Class<? extends Throwable> kind) {
-        return hasCause(failure, kind::isInstance);
+        Throwable cause = failure;
+        for (int i = 0; cause != null && i < LONGEST_CHAIN; i++) {
+            if (kind.isInstance(cause)) {
+                return true;
+            }
+            cause = cause.getCause();
+        }
+        return false;
+    }
+
+    /**
+     * Returns whether a failure or one of its causes was thrown by a policy. Asking this first spares other failures the
+     * loading of each policy's exception.
+     */
+    public static boolean isCausedByPolicy(Throwable failure) {
+        return isCausedBy(failure, FaultToleranceException.class);
     }
 
     /** Returns whether a failure, or one of its causes, passes a test. */

@@ -54,10 +54,9 @@ public final class FutureInterface implements DeferredResult<Object> {
         return Answered.METHODS.contains(method);
     }
 
-    /** Whether all is answered that an interface asks for. */
+    /** Returns whether a type of future is an interface whose abstract methods can all be answered. */
     static boolean isAnswered(Class<?> type) {
         return type.isInterface()
-                && (Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type))
                 && Arrays.stream(type.getMethods())
                         .filter(each -> Modifier.isAbstract(each.getModifiers()))
                         .allMatch(each -> isAnswered(key(each)));

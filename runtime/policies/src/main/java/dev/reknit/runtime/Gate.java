@@ -82,7 +82,8 @@ public final class Gate {
 
     private final StackReserve stack = new StackReserve();
 
-    private final LaterWork laterWork = new LaterWork();
+    /** Created by the first {@link #look}. Not volatile: a race only repeats a report. */
+    private @Nullable LaterWork laterWork;
 
     /** The ways in the system's environment; null until one is needed. */
     private volatile @Nullable WayCache ways;
@@ -182,7 +183,7 @@ public final class Gate {
                 && !AttemptMark.isUsed()
                 && !Environment.system().metrics().countsSuccesses()
                 && !Environment.system().isFollowed()
-                && Environment.system().configuration().isEmpty(loader);
+                && Environment.system().lazyConfiguration().isEmpty(loader);
     }
 
     /**
@@ -381,13 +382,15 @@ public final class Gate {
      * once, as the policies have seen only the call.
      */
     public void look(@Nullable Object self, @Nullable Object result) {
-        if (result != null && laterWork.isNew(result)) {
-            lookAt(self, result);
+        LaterWork known = laterWork;
+        if (result != null && (known == null || known.isNew(result))) {
+            lookAt(self, result, known != null ? known : new LaterWork());
         }
     }
 
-    private void lookAt(@Nullable Object self, Object result) {
-        String cure = laterWork.cure(result, target instanceof GuardedLambda);
+    private void lookAt(@Nullable Object self, Object result, LaterWork check) {
+        laterWork = check;
+        String cure = check.cure(result, target instanceof GuardedLambda);
         Way taken = cure.isEmpty() ? Way.UNKNOWN : wayOf(self);
         if (!taken.plan().isEmpty()) {
             taken.environment()

@@ -5,7 +5,6 @@ import dev.reknit.Classify;
 import dev.reknit.Configured;
 import dev.reknit.Idempotent;
 import dev.reknit.runtime.config.Configuration;
-import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.event.Site;
 import java.lang.StackWalker.Option;
@@ -155,9 +154,9 @@ public final class Guard {
             GuardedLambda blocking = new GuardedLambda(site, false, policies, ordered);
             GuardedLambda asynchronous = new GuardedLambda(site, true, policies, ordered);
             // What is configured is looked at when it is called, as for a method.
-            Overrides written = Overrides.none(blocking.method(), site.owner());
-            PlanBuilder.link(blocking, null, Environment.current(), written);
-            PlanBuilder.link(asynchronous, null, Environment.current(), written);
+
+            PlanBuilder.link(blocking, null, Environment.current(), null);
+            PlanBuilder.link(asynchronous, null, Environment.current(), null);
             Configuration.addGuard(
                     site.owner(),
                     site.member(),
@@ -169,7 +168,7 @@ public final class Guard {
     }
 
     private static void check(List<PolicySettings<?>> policies) {
-        List<Class<? extends Annotation>> known = PlanBuilder.annotations();
+        List<Class<? extends Annotation>> known = PolicyFactories.annotations();
         Set<Class<?>> seen = new HashSet<>();
         for (PolicySettings<?> each : policies) {
             if (!known.contains(each.type())

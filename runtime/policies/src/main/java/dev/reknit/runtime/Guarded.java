@@ -71,6 +71,25 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     /** Returns the effective annotation of a type; null if there is none. */
     <A extends Annotation> @Nullable A annotation(Class<A> type);
 
+    /**
+     * Returns false if one of Reknit's own annotations certainly does not apply. Unlike {@link #annotation}, it does not
+     * load the annotation's class.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    default boolean mentions(String simpleName) {
+        return true;
+    }
+
+    /**
+     * Returns whether this is a {@link PooledMethod}, without loading that class.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    default boolean isPooled() {
+        return false;
+    }
+
     /** Returns whether the annotation is declared on the method rather than on its class. */
     default boolean isOfMethod(Class<? extends Annotation> type) {
         return true;

@@ -105,7 +105,7 @@ final class GuardedClient implements InvocationHandler {
             Environment.current()
                     .publish(new Event.PolicyWithoutEffect(
                             new Site(type, GuardedMethod.describe(method)),
-                            String.join(", ", PlanBuilder.policies(method)),
+                            String.join(", ", PolicyFactories.namesOn(method)),
                             RuntimeCode.DEFERRED_RESULT_UNGUARDED
                                     .with(result, "add reknit-reactor")
                                     .text()));

@@ -27,6 +27,7 @@ final class GuardedLambda implements Guarded, GuardTarget {
     private final boolean asynchronous;
     private final Map<Class<?>, PolicySettings<?>> settings = new HashMap<>();
     private final Map<Class<?>, Annotation> annotations = new HashMap<>();
+    private final List<String> names = new ArrayList<>();
 
     /** The names of the policies, outermost first; empty for the standard order. */
     private final List<String> order;
@@ -39,7 +40,6 @@ final class GuardedLambda implements Guarded, GuardTarget {
     GuardedLambda(Site site, boolean asynchronous, List<PolicySettings<?>> policies, boolean ordered) {
         this.site = site;
         this.asynchronous = asynchronous;
-        List<String> names = new ArrayList<>();
         for (PolicySettings<?> each : policies) {
             names.add(each.type().getSimpleName());
             settings.put(each.type(), each);
@@ -109,6 +109,11 @@ final class GuardedLambda implements Guarded, GuardTarget {
     @Override
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
         return type.cast(annotations.get(type));
+    }
+
+    @Override
+    public boolean mentions(String simpleName) {
+        return names.contains(simpleName);
     }
 
     /** The class that the guard is of. */

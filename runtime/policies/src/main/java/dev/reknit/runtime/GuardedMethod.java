@@ -219,6 +219,11 @@ public final class GuardedMethod implements Guarded {
     }
 
     @Override
+    public boolean mentions(String simpleName) {
+        return declared.mentions(simpleName);
+    }
+
+    @Override
     public boolean isOfMethod(Class<? extends Annotation> type) {
         return declared.isOfMethod(type);
     }
@@ -243,7 +248,7 @@ public final class GuardedMethod implements Guarded {
 
     @Override
     public Set<String> leftToOverrides(@Nullable Class<?> type) {
-        return SuperCalls.leftToOverrides(method, type);
+        return type == null || type == method.getDeclaringClass() ? Set.of() : SuperCalls.leftToOverrides(method, type);
     }
 
     @Override

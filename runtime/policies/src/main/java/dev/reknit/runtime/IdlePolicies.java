@@ -29,7 +29,7 @@ final class IdlePolicies {
      *
      * @param inForce their annotations, outermost first
      */
-    static void tell(Guarded method, List<Annotation> inForce, Environment environment, Overrides configured) {
+    static void report(Guarded method, List<Annotation> inForce, Environment environment, Overrides configured) {
         if (method.isIntercepted()) {
             return; // Its lists name other exceptions than the checks below expect.
         }

@@ -52,7 +52,7 @@ public final class InterceptedMethod implements Guarded {
             Function<FaultToleranceException, RuntimeException> exceptions) {
         this.method = method;
         // State is kept by site, and must not be shared with policies that are woven into the same method.
-        String suffix = PlanBuilder.policies(method).isEmpty() ? "" : "[CDI]";
+        String suffix = PolicyFactories.namesOn(method).isEmpty() ? "" : "[CDI]";
         this.site = new Site(bean, GuardedMethod.describe(method) + suffix);
         this.asynchronous = asynchronous;
         this.policies = List.copyOf(policies);

@@ -78,9 +78,28 @@ final class MetaAnnotations {
         return null;
     }
 
+    /** Returns the simple names of Reknit's annotations that are written on an element or on its carriers. */
+    static Set<String> mentionedBy(AnnotatedElement element) {
+        Set<String> names = new HashSet<>();
+        collect(element, names, new HashSet<>());
+        return names;
+    }
+
+    private static void collect(AnnotatedElement element, Set<String> names, Set<Class<?>> seen) {
+        for (Annotation each : element.getDeclaredAnnotations()) {
+            Class<?> type = each.annotationType();
+            if (type.getPackageName().equals(Declared.OURS)) {
+                names.add(type.getSimpleName());
+            } else if (mayCarry(type) && seen.add(type)) {
+                collect(type, names, seen);
+            }
+        }
+    }
+
     /** Excludes the JDK's and Reknit's annotations, since reading those on them generates a proxy class for each. */
     private static boolean mayCarry(Class<?> annotation) {
-        return !annotation.getName().startsWith("java.")
+        return annotation != Guards.class
+                && !annotation.getName().startsWith("java.")
                 && !annotation.getPackageName().equals(Declared.OURS);
     }
 

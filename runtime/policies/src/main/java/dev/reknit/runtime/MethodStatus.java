@@ -5,6 +5,7 @@ import dev.reknit.runtime.metrics.MeterSet;
 import dev.reknit.runtime.metrics.Outages;
 import dev.reknit.runtime.view.GuardedView;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A method as called on objects of a class: what guards it now, and its numbers. Kept with the class, so whoever looks
@@ -17,7 +18,7 @@ public final class MethodStatus {
     private final Site site;
     private final MeterSet meters;
     private final long knownSince;
-    private final Outages outages;
+
     private volatile Plan plan = Plan.EMPTY;
 
     MethodStatus(Class<?> bean, Guarded method, Environment environment) {
@@ -25,7 +26,7 @@ public final class MethodStatus {
         this.site = method.site();
         this.knownSince = environment.clock().nanoTime();
         this.meters = new MeterSet(environment.metrics(), bean.getName() + "." + method.name());
-        this.outages = meters.watchOutages(environment.clock()::nanoTime);
+        meters.watchOutagesSince(knownSince, environment.clock());
     }
 
     /** The class of the objects; for a static method, its own. */
@@ -45,7 +46,7 @@ public final class MethodStatus {
 
     /** When its calls failed. */
     public Outages outages() {
-        return outages;
+        return Objects.requireNonNull(meters.outages());
     }
 
     /** Its meters; shown once a plan has taken effect. */

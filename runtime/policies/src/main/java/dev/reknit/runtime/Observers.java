@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Begins the {@link Observer}s of the program: its own, and those that each class loader with guarded methods sees, since
  * an application's are not seen by the runtime of an agent, nor by the application beside it.
  */
-final class Observers {
+final class Observers implements Runnable {
     private static final long DELAY_MILLIS = 500;
 
     /** Held weakly, as all here: the program may unload them. Guarded by itself. */
@@ -48,10 +48,12 @@ final class Observers {
                 return;
             }
         }
-        Daemons.create("reknit-observers", Observers::search).start();
+        Daemons.create("reknit-observers", new Observers()).start();
     }
 
-    private static void search() {
+    /** Waits, and then starts the observers of the class loaders that have appeared. */
+    @Override
+    public void run() {
         try {
             TimeUnit.MILLISECONDS.sleep(DELAY_MILLIS);
             List<WeakReference<@Nullable ClassLoader>> asked;

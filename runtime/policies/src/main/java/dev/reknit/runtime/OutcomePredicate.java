@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The overloads that {@link Classify#failIf} or {@link Classify#retryIf} names, most specific first. Immutable. */
 final class OutcomePredicate {
-    static final OutcomePredicate NONE = new OutcomePredicate(List.of());
 
     private static final MethodType SHAPE = MethodType.methodType(boolean.class, Object.class, Object.class);
 
@@ -27,9 +26,10 @@ final class OutcomePredicate {
         this.overloads = overloads.toArray(new Overload[0]);
     }
 
-    static OutcomePredicate of(Guarded method, String attribute, String name) {
+    /** Returns null if the name is empty. */
+    static @Nullable OutcomePredicate of(Guarded method, String attribute, String name) {
         if (name.isEmpty()) {
-            return NONE;
+            return null;
         }
         if (method instanceof GuardedLambda lambda) {
             return new OutcomePredicate(List.of(lambda.predicate("Classify." + attribute, name)));

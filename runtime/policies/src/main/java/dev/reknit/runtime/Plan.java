@@ -1,23 +1,22 @@
 package dev.reknit.runtime;
 
-import dev.reknit.Hedge;
-import dev.reknit.Redundant;
-import dev.reknit.Retry;
+import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The policies of one method, outermost first. Immutable; a changed configuration makes a new plan. */
 final class Plan {
-    static final Plan EMPTY = new Plan(List.of(), Classification.DEFAULT, List::of);
+    static final Plan EMPTY = new Plan(List.of(), Classification.DEFAULT);
 
     private final List<Policy> policies;
     private final Classification classification;
-    private final Supplier<List<PolicyView>> views;
+    private final Map<String, Annotation> annotations;
+    private final @Nullable Overrides configured;
     private final List<Admission> admissions = new ArrayList<>();
 
     private final boolean encloses;
@@ -25,17 +24,27 @@ final class Plan {
     /** For each policy the slot of its admission; -1 if it has none. */
     private final int[] slots;
 
+    /** Creates a plan whose policies have no annotations. */
+    Plan(List<Policy> policies, Classification classification) {
+        this(policies, classification, Map.of(), null);
+    }
+
     /**
-     * Puts policies together.
+     * Creates a plan.
      *
-     * @param views gives their values; asked when somebody looks
+     * @param annotations the effective annotations of the policies, by simple name
+     * @param configured the origins of their values; null if all are as written
      */
-    Plan(List<Policy> policies, Classification classification, Supplier<List<PolicyView>> views) {
+    Plan(
+            List<Policy> policies,
+            Classification classification,
+            Map<String, Annotation> annotations,
+            @Nullable Overrides configured) {
         this.policies = List.copyOf(policies);
-        this.views = views;
+        this.annotations = annotations;
+        this.configured = configured;
         this.classification = classification;
-        this.encloses = !classification.isDeclaredIdempotent()
-                && (has(Retry.class) || has(Hedge.class) || has(Redundant.class));
+        this.encloses = !classification.isDeclaredIdempotent() && (has("Retry") || has("Hedge") || has("Redundant"));
         this.slots = new int[policies.size()];
         for (int i = 0; i < slots.length; i++) {
             Admission admission = policies.get(i).admission();
@@ -121,13 +130,22 @@ final class Plan {
     }
 
     /** Whether it has the policy of an annotation. */
-    boolean has(Class<? extends Annotation> annotation) {
-        return names().contains(annotation.getSimpleName());
+    boolean has(String annotation) {
+        return names().contains(annotation);
     }
 
     /** Its policies with their values, outermost first. */
     List<PolicyView> views() {
-        return views.get();
+        List<PolicyView> views = new ArrayList<>();
+        for (String each : names()) {
+            Annotation annotation = annotations.get(each);
+            if (annotation == null) {
+                views.add(new PolicyView(each, List.of()));
+            } else {
+                views.add(configured == null ? Overrides.viewAsWritten(annotation) : configured.view(annotation));
+            }
+        }
+        return List.copyOf(views);
     }
 
     /** The policies, outermost first. */

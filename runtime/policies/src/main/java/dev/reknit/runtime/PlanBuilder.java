@@ -9,17 +9,13 @@ import dev.reknit.Idempotent;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.config.Overrides;
-import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.config.UnreachedDurations;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
-import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
-import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,107 +24,145 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the plan of a method from its annotations. The only place that does. */
+/**
+ * Builds the plan of a method from its annotations and the configuration. It asks {@link Guarded#mentions} before it
+ * names an annotation's class, so that unused annotations are not loaded.
+ */
 final class PlanBuilder {
-    private static final List<Class<? extends Annotation>> OF_WORKFLOWS = List.of(Workflow.class, Step.class);
+    private final Guarded method;
+    private final @Nullable Class<?> type;
+    private final Environment environment;
+    private final PlanContext context;
+    private final @Nullable Overrides configured;
 
-    /** Not set by the class initializer, whose failure would give its reason to the first caller only. */
-    private static volatile @Nullable List<PolicyFactory<?>> factories;
+    /** The annotations as configured, by simple name. */
+    private final Map<String, Annotation> effective = new LinkedHashMap<>();
 
-    private PlanBuilder() {}
+    private PlanBuilder(
+            Guarded method, @Nullable Class<?> type, Environment environment, @Nullable Overrides configured) {
+        this.method = method;
+        this.type = type;
+        this.environment = environment;
+        this.context = context(method, type, environment);
+        this.configured = configured;
+    }
 
     /**
-     * The plan of a method for objects of a class, not yet active.
+     * Builds a plan, without activating it.
      *
-     * @param type the class of the objects; null for a static method
-     * @param configured what its annotations are overridden by
+     * @param type the receiver's class; null for a static method
+     * @param configured the settings that override the annotations; null to use them as written
      * @throws IllegalArgumentException if an annotation has a value that is not allowed
      */
-    static Plan link(Guarded method, @Nullable Class<?> type, Environment environment, Overrides configured) {
-        PlanContext context = context(method, type, environment);
-        tellOfMissing(method, environment);
-        selectConfiguration(context, configured);
-        Set<String> elsewhere = method.leftToOverrides(type);
-        Map<String, Policy> policies = new LinkedHashMap<>();
-        Map<String, Annotation> inForce = new LinkedHashMap<>();
-        List<SettingException> refused = new ArrayList<>();
-        for (PolicyFactory<?> each : factories()) {
-            String name = each.annotation().getSimpleName();
-            try {
-                Policy policy = elsewhere.contains(name) ? null : create(each, context, configured, inForce);
-                if (policy != null) {
-                    policies.put(name, policy);
-                }
-            } catch (SettingException wrong) {
-                refused.add(wrong);
-            }
+    static Plan link(Guarded method, @Nullable Class<?> type, Environment environment, @Nullable Overrides configured) {
+        return new PlanBuilder(method, type, environment, configured).build();
+    }
+
+    static PlanContext context(Guarded method, @Nullable Class<?> type, Environment environment) {
+        return new PlanContext(method, method.bean(type), environment);
+    }
+
+    /** Returns whether a method is a workflow or a step. */
+    static boolean isRecorded(Guarded method) {
+        return isWorkflow(method) || isStep(method);
+    }
+
+    private static boolean isWorkflow(Guarded method) {
+        return method.mentions("Workflow") && method.annotation(Workflow.class) != null;
+    }
+
+    private static boolean isStep(Guarded method) {
+        return method.mentions("Step") && method.annotation(Step.class) != null;
+    }
+
+    /** Returns whether {@link Configured} may select a named configuration, which has to be checked even if empty. */
+    static boolean mayNameConfiguration(Guarded method, Class<?> bean) {
+        boolean mentioned = method.mentions("Configured");
+        for (Class<?> each = bean; !mentioned && each != null; each = each.getSuperclass()) {
+            mentioned = MetaAnnotations.mentionedBy(each).contains("Configured");
         }
-        SettingException.throwAny(refused);
-        List<Policy> ordered = new ArrayList<>();
+        return mentioned;
+    }
+
+    private Plan build() {
+        List<PolicyFactory<?>> factories = PolicyFactories.of(method);
+        reportMissing(factories);
+        if (configured != null) {
+            selectConfiguration(configured);
+        }
+        Set<String> leftToOverrides = method.leftToOverrides(type);
+        Map<String, Policy> byName = createAll(factories, leftToOverrides);
+        List<String> standard = method.order(List.copyOf(byName.keySet()));
+        List<Policy> policies = new ArrayList<>();
         List<Annotation> annotations = new ArrayList<>();
-        for (String each : configured.order(method.order(List.copyOf(policies.keySet())))) {
-            ordered.add(Objects.requireNonNull(policies.get(each)));
-            annotations.add(Objects.requireNonNull(inForce.get(each)));
+        for (String each : configured == null ? standard : configured.order(standard)) {
+            policies.add(Objects.requireNonNull(byName.get(each)));
+            annotations.add(Objects.requireNonNull(effective.get(each)));
         }
-        IdlePolicies.tell(method, annotations, environment, configured);
-        if (ordered.isEmpty() && method.annotation(Idempotent.class) != null) {
-            ordered.add(new IdempotencyCheck());
+        // The weaver has checked the annotations of a method as they are written, except for the use of its key.
+        if (configured != null || method.keyParameter() >= 0) {
+            IdlePolicies.report(method, annotations, environment, overrides());
         }
-        Classification classification =
-                ordered.isEmpty() ? Classification.DEFAULT : classification(method, configured, inForce);
-        Policy faults = environment.faults().around(context);
+        if (policies.isEmpty() && declaresIdempotency()) {
+            policies.add(new IdempotencyCheck());
+        }
+        Classification classification = policies.isEmpty() ? Classification.DEFAULT : classification();
+        Policy faults = environment.faultsFor(context);
         if (faults != null) {
-            ordered.add(faults);
+            policies.add(faults);
         }
         if (classification.inspectsResults()) {
-            ordered.add(new ResultCheck(classification, method.asynchronous()));
+            policies.add(new ResultCheck(classification, method.asynchronous()));
         }
-        if (method.annotation(Workflow.class) != null
-                ? !elsewhere.contains("Workflow")
-                : method.annotation(Step.class) != null) {
-            addWorkflow(ordered, method);
+        if (isWorkflow(method) ? !leftToOverrides.contains("Workflow") : isStep(method)) {
+            addWorkflow(policies);
         }
-        return new Plan(
-                ordered,
-                classification,
-                () -> ordered.stream()
-                        .map(each -> {
-                            Annotation annotation = inForce.get(each.name());
-                            return annotation == null
-                                    ? new PolicyView(each.name(), List.of())
-                                    : configured.view(annotation);
-                        })
-                        .toList());
+        return new Plan(policies, classification, effective, configured);
     }
 
-    private static Classification classification(
-            Guarded method, Overrides configured, Map<String, Annotation> inForce) {
-        Classify written = method.annotation(Classify.class);
-        Classify classify = qualifier(Classify.class, method, configured);
-        Classification classification =
-                Classification.of(method, classify, qualifier(Idempotent.class, method, configured));
-        if (classify != null) {
-            inForce.put("Classify", classify);
-        }
-        if (written == null
-                && classification.inspectsResults()
-                && (method.annotation(Checkpointed.class) != null || method.annotation(Atomic.class) != null)) {
-            throw new IllegalArgumentException(method.site() + " would not be rolled back after a result that only the"
-                    + " configuration classifies; put @Classify on the method");
-        }
-        return classification;
+    private Overrides overrides() {
+        return configured != null ? configured : Overrides.none(method.method(), context.bean());
     }
 
-    private static <A extends Annotation> @Nullable A qualifier(Class<A> type, Guarded method, Overrides configured) {
-        A written = method.annotation(type);
-        return written == null
-                ? configured.unwritten(type)
-                : configured.apply(written, method.isOfMethod(type), () -> explicit(method, written));
+    private boolean declaresIdempotency() {
+        return method.mentions("Idempotent") && method.annotation(Idempotent.class) != null;
+    }
+
+    /** Reports a policy that was woven and has no annotation. A tool must have changed the class or the runtime. */
+    private void reportMissing(List<PolicyFactory<?>> factories) {
+        List<String> found = new ArrayList<>();
+        for (PolicyFactory<?> each : factories) {
+            if (method.annotation(each.annotation()) != null) {
+                found.add(each.annotation().getSimpleName());
+            }
+        }
+        if (isWorkflow(method)) {
+            found.add("Workflow");
+        }
+        if (isStep(method)) {
+            found.add("Step");
+        }
+        List<String> missing = new ArrayList<>(method.woven());
+        missing.removeAll(found);
+        if (missing.contains("BackedUp") && method.annotation(BackedUp.class) != null) {
+            throw new IncompleteRuntimeException(
+                    "@BackedUp on " + method.site() + " needs reknit-backup. Add it to the dependencies, and keep its"
+                            + " classes if a tool shrinks the jar",
+                    null);
+        }
+        if (!missing.isEmpty() || (found.isEmpty() && method.isWoven() && !declaresIdempotency())) {
+            String what = missing.isEmpty() ? "a policy" : "@" + String.join(", @", missing);
+            environment.publish(new Event.PlanFailed(
+                    method.site(),
+                    new IllegalStateException(
+                            what + " was woven around the method, but a shrinker or obfuscator has removed the"
+                                    + " annotation; configure it to keep annotations (for ProGuard, -keepattributes"
+                                    + " RuntimeVisibleAnnotations,AnnotationDefault)")));
+        }
     }
 
     /** Selects the method's own named configuration, else that of the object's class, else an inherited one. */
-    private static void selectConfiguration(PlanContext context, Overrides configured) {
-        Guarded method = context.method();
+    private void selectConfiguration(Overrides configured) {
         Configured named = method.annotation(Configured.class);
         boolean own = named != null && method.isOfMethod(Configured.class);
         for (Class<?> each = context.bean(); !own && each != null; each = each.getSuperclass()) {
@@ -140,7 +174,7 @@ final class PlanBuilder {
         }
         Optional<String> problem = configured.select(named == null ? "" : named.value(), own);
         if (problem.isPresent()) {
-            context.environment()
+            environment
                     .configuration()
                     .withoutEffect(
                             method.site(),
@@ -149,146 +183,82 @@ final class PlanBuilder {
         }
     }
 
-    private static Set<String> explicit(Guarded method, Annotation written) {
+    /** Goes on after an invalid setting, so that one exception names all of them. */
+    private Map<String, Policy> createAll(List<PolicyFactory<?>> factories, Set<String> skipped) {
+        Map<String, Policy> policies = new LinkedHashMap<>();
+        List<SettingException> invalid = new ArrayList<>();
+        for (PolicyFactory<?> each : factories) {
+            String name = each.annotation().getSimpleName();
+            try {
+                Policy policy = skipped.contains(name) ? null : create(each);
+                if (policy != null) {
+                    policies.put(name, policy);
+                }
+            } catch (SettingException wrong) {
+                invalid.add(wrong);
+            }
+        }
+        SettingException.throwAny(invalid);
+        return policies;
+    }
+
+    private <A extends Annotation> @Nullable Policy create(PolicyFactory<A> factory) {
+        A written = method.annotation(factory.annotation());
+        A annotation = written == null ? null : asConfigured(written);
+        if (annotation == null) {
+            return null;
+        }
+        effective.put(factory.annotation().getSimpleName(), annotation);
+        return factory.create(annotation, context);
+    }
+
+    /** Returns null if the configuration disables the annotation. */
+    private <A extends Annotation> @Nullable A asConfigured(A written) {
+        return configured == null
+                ? written
+                : configured.apply(written, method.isOfMethod(written.annotationType()), () -> explicit(written));
+    }
+
+    private Set<String> explicit(Annotation written) {
         return method instanceof GuardedMethod
                 ? Declared.of(method.method(), method.site().owner()).explicit(written.annotationType())
                 : SyntheticAnnotation.explicit(written);
     }
 
-    /** A policy that was woven and is not found has not been configured away: somebody changed the class or the runtime. */
-    private static void tellOfMissing(Guarded method, Environment environment) {
-        List<String> found = new ArrayList<>();
-        for (PolicyFactory<?> each : factories()) {
-            if (method.annotation(each.annotation()) != null) {
-                found.add(each.annotation().getSimpleName());
-            }
+    private Classification classification() {
+        if (configured == null && !method.mentions("Classify") && !method.mentions("Idempotent")) {
+            return Classification.DEFAULT;
         }
-        for (Class<? extends Annotation> each : OF_WORKFLOWS) {
-            if (method.annotation(each) != null) {
-                found.add(each.getSimpleName());
-            }
+        Classify classify = qualifier(Classify.class);
+        Classification classification = Classification.of(method, classify, qualifier(Idempotent.class));
+        if (classify != null) {
+            effective.put("Classify", classify);
         }
-        List<String> missing = new ArrayList<>(method.woven());
-        missing.removeAll(found);
-        if (missing.contains("BackedUp") && method.annotation(BackedUp.class) != null) {
-            throw new IncompleteRuntimeException(
-                    "@BackedUp on " + method.site() + " needs reknit-backup. Add it to the dependencies, and keep its"
-                            + " classes if a tool shrinks the jar",
-                    null);
+        if (method.annotation(Classify.class) == null
+                && classification.inspectsResults()
+                && (method.annotation(Checkpointed.class) != null || method.annotation(Atomic.class) != null)) {
+            throw new IllegalArgumentException(method.site() + " would not be rolled back after a result that only the"
+                    + " configuration classifies; put @Classify on the method");
         }
-        if (!missing.isEmpty()
-                || (found.isEmpty() && method.isWoven() && method.annotation(Idempotent.class) == null)) {
-            String what = missing.isEmpty() ? "a policy" : "@" + String.join(", @", missing);
-            environment.publish(new Event.PlanFailed(
-                    method.site(),
-                    new IllegalStateException(
-                            what + " was woven around the method, but a shrinker or obfuscator has removed the"
-                                    + " annotation; configure it to keep annotations (for ProGuard, -keepattributes"
-                                    + " RuntimeVisibleAnnotations,AnnotationDefault)")));
-        }
+        return classification;
     }
 
-    /** What policies are made for. */
-    static PlanContext context(Guarded method, @Nullable Class<?> type, Environment environment) {
-        return new PlanContext(method, method.bean(type), environment);
-    }
-
-    private static <A extends Annotation> @Nullable Policy create(
-            PolicyFactory<A> factory, PlanContext context, Overrides configured, Map<String, Annotation> inForce) {
-        A written = context.method().annotation(factory.annotation());
-        A annotation = written == null
-                ? null
-                : configured.apply(
-                        written,
-                        context.method().isOfMethod(factory.annotation()),
-                        () -> explicit(context.method(), written));
-        if (annotation == null) {
-            return null;
+    private <A extends Annotation> @Nullable A qualifier(Class<A> annotation) {
+        A written = method.annotation(annotation);
+        if (written != null) {
+            return asConfigured(written);
         }
-        inForce.put(factory.annotation().getSimpleName(), annotation);
-        return factory.create(annotation, context);
+        return configured == null ? null : configured.unwritten(annotation);
     }
 
-    /** The annotations that ask for a policy. */
-    static List<Class<? extends Annotation>> annotations() {
-        List<Class<? extends Annotation>> annotations = new ArrayList<>();
-        for (PolicyFactory<?> each : factories()) {
-            annotations.add(each.annotation());
-        }
-        return annotations;
-    }
-
-    /** What can be configured. */
-    static Policies configurable() {
-        List<Class<? extends Annotation>> all = annotations();
-        all.addAll(Policies.QUALIFIERS);
-        return Policies.of(all, PlanBuilder::holding);
-    }
-
-    private static Optional<Policies.On> holding(Method method, Class<? extends Annotation> annotation) {
-        Declared declared = Declared.of(method);
-        return declared.annotation(annotation) == null
-                ? Optional.empty()
-                : Optional.of(declared.isOfMethod(annotation) ? Policies.On.METHOD : Policies.On.CLASS);
-    }
-
-    /** The names of the policies that hold for a method. */
-    static Set<String> policies(Method method) {
-        Declared declared = Declared.of(method);
-        Set<String> names = new HashSet<>();
-        for (Class<? extends Annotation> each : OF_WORKFLOWS) {
-            if (declared.annotation(each) != null) {
-                names.add(each.getSimpleName());
-            }
-        }
-        for (PolicyFactory<?> each : factories()) {
-            if (declared.annotation(each.annotation()) != null) {
-                names.add(each.annotation().getSimpleName());
-            }
-        }
-        return names;
-    }
-
-    private static List<PolicyFactory<?>> factories() {
-        List<PolicyFactory<?>> known = factories;
-        return known != null ? known : loadFactories();
-    }
-
-    private static synchronized List<PolicyFactory<?>> loadFactories() {
-        List<PolicyFactory<?>> known = factories;
-        if (known != null) {
-            return known;
-        }
-        List<PolicyFactory<?>> found = new ArrayList<>(BuiltInPolicy.ALL);
-        for (PolicyFactory<?> each : Parts.of(PolicyFactory.class)) {
-            found.add(each);
-        }
-        List<PolicyFactory<?>> ordered = new ArrayList<>();
-        for (Position position : Position.values()) {
-            for (PolicyFactory<?> each : found) {
-                if (each.position() == position) {
-                    ordered.add(each);
-                }
-            }
-        }
-        known = List.copyOf(ordered);
-        factories = known;
-        return known;
-    }
-
-    private static void addWorkflow(List<Policy> policies, Guarded method) {
+    private void addWorkflow(List<Policy> policies) {
         List<WorkflowPolicies> engines =
                 Parts.of(WorkflowPolicies.class, method.site().owner().getClassLoader());
         if (!engines.isEmpty()) {
             engines.get(0).addTo(policies, method);
-        } else if (method.annotation(Workflow.class) != null) {
+        } else if (isWorkflow(method)) {
             throw new IncompleteRuntimeException(
                     "@Workflow on " + method.site() + " needs reknit-workflow. Add it to the dependencies", null);
         }
-    }
-
-    /** Whether a method is a workflow or a step. */
-    static boolean isRecorded(Guarded method) {
-        return method.annotation(Workflow.class) != null || method.annotation(Step.class) != null;
     }
 }

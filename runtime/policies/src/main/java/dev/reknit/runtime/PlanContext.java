@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.BreakerScope;
 import dev.reknit.runtime.metrics.MeterSet;
 import java.util.function.Supplier;
 
@@ -24,6 +25,20 @@ public record PlanContext(Guarded method, Class<?> bean, Environment environment
     /** Returns state shared by all methods of the class; see {@link #state}. */
     public <S> S ofClass(Class<S> type, Supplier<S> make) {
         return environment.states().of(bean, "*", type, make);
+    }
+
+    /**
+     * Returns the state of a name, of the class or of the method, and stores an initial one if there is none. For state
+     * that is cheap to create, this spares the first call a lambda.
+     *
+     * @param name empty for none
+     * @hidden Internal; not part of the API.
+     */
+    public <S> S stateOrElse(BreakerScope scope, String name, Class<S> type, S initial) {
+        String member = scope == BreakerScope.CLASS ? "*" : method.site().member();
+        return name.isEmpty()
+                ? environment.states().getOrPut(bean, member, type, initial)
+                : environment.states().getOrPut(null, name, type, initial);
     }
 
     /**

@@ -66,7 +66,7 @@ public final class PooledMethod implements Guarded {
         this.deferred = DeferredResults.of(method);
         Classification classification = Classification.of(
                 this, field.qualifier(Classify.class, method), field.qualifier(Idempotent.class, method));
-        this.way = Way.ofPool(this, environment, new Plan(List.of(new OfCall()), classification, List::of));
+        this.way = Way.ofPool(this, environment, new Plan(List.of(new OfCall()), classification));
         this.firstAttempts = new FirstAttempts(Repeats.nameOf(this), classification.effect());
         if (classification.effect() != FirstAttempts.Effect.NONE) {
             FastPaths.useMarks();
@@ -206,6 +206,11 @@ public final class PooledMethod implements Guarded {
     @Override
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
         return method.getAnnotation(type);
+    }
+
+    @Override
+    public boolean isPooled() {
+        return true;
     }
 
     @Override

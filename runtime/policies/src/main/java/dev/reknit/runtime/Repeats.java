@@ -49,7 +49,8 @@ final class Repeats {
     Repeats(Run run, Way way, boolean entered) {
         this.run = run;
         this.classification = way.plan().classification();
-        this.firstAttempts = run.method() instanceof PooledMethod pooled ? pooled.firstAttempts() : way.firstAttempts();
+        this.firstAttempts =
+                run.method().isPooled() ? ((PooledMethod) run.method()).firstAttempts() : way.firstAttempts();
         this.encloses = way.plan().encloses() && !run.method().isIntercepted();
         String name = firstAttempts == null ? nameOf(run.method()) : firstAttempts.name();
         this.marks = entered ? CallMarks.resume(name, encloses) : CallMarks.begin(name);
@@ -66,16 +67,7 @@ final class Repeats {
 
     /** Begins an attempt of a method on this thread. A pool begins its own, because only it knows the member. */
     AttemptMark.Binding beginAttempt() {
-        return run.method() instanceof PooledMethod ? AttemptMark.Binding.NONE : beginAttempt(null);
-    }
-
-    /** Returns an invoker that makes each invocation an attempt, on whichever thread. */
-    Invoker marking(Invoker body) {
-        return (self, arguments) -> {
-            try (AttemptMark.Binding marked = beginAttempt()) {
-                return body.invoke(self, arguments);
-            }
-        };
+        return run.method().isPooled() ? AttemptMark.Binding.NONE : beginAttempt(null);
     }
 
     /**
@@ -109,7 +101,7 @@ final class Repeats {
 
     /** Continues the latest attempt of a pool on this thread, to start the work of its result. */
     AttemptMark.Binding continueMemberAttempt() {
-        return run.method() instanceof PooledMethod ? marks.continueAttempt() : AttemptMark.Binding.NONE;
+        return run.method().isPooled() ? marks.continueAttempt() : AttemptMark.Binding.NONE;
     }
 
     /**
@@ -185,7 +177,8 @@ final class Repeats {
         if (AttemptMark.isUsed()
                 || method.returnsLater()
                 || !(outcome instanceof Throwable failure)
-                || FailureMatcher.isCausedBy(failure, TimeoutException.class)
+                || (FailureMatcher.isCausedByPolicy(failure)
+                        && FailureMatcher.isCausedBy(failure, TimeoutException.class))
                 || FailureMatcher.isCausedBy(failure, java.util.concurrent.TimeoutException.class)) {
             return true;
         }

@@ -46,7 +46,7 @@ public final class Run {
     private @Nullable Invoker alternate;
 
     /** Makes a stage of what an attempt returned. */
-    private UnaryOperator<@Nullable Object> staging = result -> result;
+    private @Nullable UnaryOperator<@Nullable Object> staging;
 
     /** Finds the work that goes on after a value; null where none does. */
     private @Nullable Function<Object, @Nullable CompletableFuture<?>> rests;
@@ -55,7 +55,7 @@ public final class Run {
     private final int timedFor;
 
     /** The listener that made the call; null if none did. */
-    private final @Nullable Telling causedBy = Telling.current();
+    private final @Nullable ListenerFrame causedBy = ListenerFrame.current();
 
     /** Given with the first event. */
     private volatile long number;
@@ -72,7 +72,7 @@ public final class Run {
     private final Repeats repeats;
 
     /** Ends the attempt that the woven method makes on the caller's thread. */
-    private AttemptMark.Binding marked = AttemptMark.Binding.NONE;
+    private AttemptMark.@Nullable Binding marked;
 
     private final CallMemory memory;
     private final Object generation = Host.generation();
@@ -126,10 +126,10 @@ public final class Run {
         this.environment = way.environment();
         this.body = body;
         this.timedFor = timedFor;
-        this.trace = way.plan().isEmpty() || method instanceof PooledMethod
+        this.trace = way.plan().isEmpty() || method.isPooled() || environment.tracing() == null
                 ? null
                 : CallTrace.begin(environment, method.site());
-        this.repeats = new Repeats(this, way, !way.detours() && (tickets != null || !(method instanceof PooledMethod)));
+        this.repeats = new Repeats(this, way, !way.detours() && (tickets != null || !method.isPooled()));
         this.layers = new LayerChain(this, way, tickets, body);
         this.memory = new CallMemory(self, method.method());
     }
@@ -398,7 +398,7 @@ public final class Run {
 
     /** The listener that made the call; null if none did. */
     @Nullable
-    Telling causedBy() {
+    ListenerFrame causedBy() {
         return causedBy;
     }
 
@@ -423,7 +423,7 @@ public final class Run {
     /** An attempt is about to be made. */
     void attemptBegins() {
         notStarted = false;
-        if (environment.isFollowed() && !(method instanceof PooledMethod)) {
+        if (environment.isFollowed() && !method.isPooled()) {
             int attempt = followed == null ? 1 : followed.attempt + 1;
             followed = new Followed(attempt, environment.clock().nanoTime());
             attempting = true;
@@ -433,8 +433,10 @@ public final class Run {
 
     /** An attempt has ended, with the outcome that this has. */
     void attemptEnds() {
-        marked.close();
-        marked = AttemptMark.Binding.NONE;
+        if (marked != null) {
+            marked.close();
+            marked = null;
+        }
         Followed latest = followed;
         boolean ends = attempting;
         attempting = false;
@@ -511,7 +513,7 @@ public final class Run {
     /** How the next attempt is made; null if the woven method is to run its body. */
     @Nullable
     Invoker attempt() {
-        Invoker plain = repeats.marking(alternate == null ? this::body : alternate);
+        Invoker plain = new MarkedAttempt(alternate);
         Invoker attempt = layers.within(plain);
         if (attempt != plain || alternate != null || (inputs != null && inputs.isReplaced())) {
             return attempt;
@@ -523,6 +525,23 @@ public final class Run {
             return (target, given) -> {
                 throw rival;
             };
+        }
+    }
+
+    /** Makes each invocation an attempt with its own mark, on whichever thread. */
+    private final class MarkedAttempt implements Invoker {
+        /** Null for the body. */
+        private final @Nullable Invoker target;
+
+        MarkedAttempt(@Nullable Invoker target) {
+            this.target = target;
+        }
+
+        @Override
+        public @Nullable Object invoke(@Nullable Object receiver, @Nullable Object[] given) throws Throwable {
+            try (AttemptMark.Binding ignored = repeats.beginAttempt()) {
+                return target == null ? body(receiver, given) : target.invoke(receiver, given);
+            }
         }
     }
 
@@ -556,7 +575,8 @@ public final class Run {
         attemptOrigin = DependentStage.origin(result);
         Object stage;
         try (AttemptMark.Binding ignored = repeats.continueMemberAttempt()) {
-            stage = FutureStage.of(staging.apply(keepingLateValue(result)), environment);
+            Object kept = keepingLateValue(result);
+            stage = FutureStage.of(staging == null ? kept : staging.apply(kept), environment);
         }
         if (callersStage != null && stage instanceof FutureStage future) {
             callersStage.watches(future);

@@ -2,11 +2,13 @@ package dev.reknit.runtime;
 
 import dev.reknit.runtime.event.Event.ManyGuards;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.LazyBean;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -129,9 +131,10 @@ public final class States {
         if (there != null) {
             return there;
         }
+        MethodStatus created = new MethodStatus(bean, method, environment);
         MethodStatus made =
-                known.computeIfAbsent(method.site().member(), any -> new MethodStatus(bean, method, environment));
-        if (method instanceof GuardedLambda && known.size() % MANY == 0) {
+                Objects.requireNonNullElse(known.putIfAbsent(method.site().member(), created), created);
+        if (known.size() % MANY == 0 && method instanceof GuardedLambda) {
             environment.publish(new ManyGuards(method.site(), known.size()));
         }
         return made;
@@ -155,6 +158,19 @@ public final class States {
 
     <S> S named(String name, Class<S> type, Supplier<S> make) {
         return type.cast(ofPolicies.byName.computeIfAbsent(new Key(name, type), any -> make.get()));
+    }
+
+    /**
+     * Returns a policy's state; stores the initial one if there is none.
+     *
+     * @param bean the class whose member has the state; null for named state
+     */
+    <S> S getOrPut(@Nullable Class<?> bean, String name, Class<S> type, S initial) {
+        Map<Key, Object> states = bean == null ? ofPolicies.byName : ofPolicies.byClass.get(bean);
+        if (bean != null && states.isEmpty()) {
+            remember(bean);
+        }
+        return type.cast(Objects.requireNonNullElse(states.putIfAbsent(new Key(name, type), initial), initial));
     }
 
     /** Replaces named state, such as that of a reopened store. */
@@ -237,7 +253,8 @@ public final class States {
 
     private static void collectManaged(Optional<Class<?>> bean, Map<Key, Object> states, List<Entry<Managed>> into) {
         states.forEach((key, state) -> {
-            if (state instanceof Managed managed) {
+            Object exposed = state instanceof LazyBean lazy ? lazy.bean() : state;
+            if (exposed instanceof Managed managed) {
                 into.add(new Entry<>(bean, key.name, managed));
             }
         });

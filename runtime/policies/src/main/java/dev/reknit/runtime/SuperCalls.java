@@ -29,10 +29,10 @@ final class SuperCalls {
     /**
      * The names of the policies that are left to overrides.
      *
-     * @param type the class of the object; null for a static method
+     * @param type the class of the object
      */
-    static Set<String> leftToOverrides(Method method, @Nullable Class<?> type) {
-        if (type == null || type == method.getDeclaringClass() || (method.getModifiers() & NEVER_OVERRIDDEN) != 0) {
+    static Set<String> leftToOverrides(Method method, Class<?> type) {
+        if ((method.getModifiers() & NEVER_OVERRIDDEN) != 0) {
             return Set.of();
         }
         SuperCalls calls = new SuperCalls(method);
@@ -52,7 +52,7 @@ final class SuperCalls {
         if (GeneratedClasses.bean(type) == type) {
             for (Method each : type.getDeclaredMethods()) {
                 if (overrides(each) && isWoven(each)) {
-                    elsewhere.addAll(PlanBuilder.policies(each));
+                    elsewhere.addAll(PolicyFactories.namesOn(each));
                 }
             }
         }

@@ -1,6 +1,5 @@
 package dev.reknit.runtime;
 
-import dev.reknit.Fallback;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.InvocationMeters;
 import dev.reknit.runtime.metrics.MeterSet;
@@ -115,7 +114,7 @@ public final class Way {
         if (method == null || plan.isEmpty()) {
             return null;
         }
-        return new InvocationMeters(meters(type, method, environment), plan.has(Fallback.class));
+        return new InvocationMeters(meters(type, method, environment), plan.has("Fallback"));
     }
 
     private static MeterSet meters(@Nullable Class<?> type, Guarded method, Environment environment) {
@@ -318,9 +317,12 @@ public final class Way {
         if (slot < 0) {
             return Admission.QUIET;
         }
-        return detours || tickets == null || slot >= tickets.length
-                ? Admission.NOT_ENTERED
-                : CountedAdmission.own(tickets[slot]);
+        return detours || tickets == null || slot >= tickets.length ? Admission.NOT_ENTERED : ownTicket(tickets[slot]);
+    }
+
+    /** Returns the ticket that the policy itself gave, which {@link CountedAdmission} may have replaced. */
+    private static long ownTicket(long ticket) {
+        return ticket == CountedAdmission.COUNTED ? Admission.QUIET : ticket;
     }
 
     /** A call that has come to policies ends without a run: there is no room for one. Leaves what can be left so. */
@@ -329,7 +331,7 @@ public final class Way {
         int parameter = method == null ? -1 : method.keyParameter();
         Object key = parameter < 0 ? null : arguments[parameter];
         for (int i = Math.min(tickets.length, passed.size()) - 1; i >= 0; i--) {
-            long ticket = CountedAdmission.own(tickets[i]);
+            long ticket = ownTicket(tickets[i]);
             if (ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT && ticket != Admission.QUIET) {
                 boolean ignored = passed.get(i).leave(ticket, self, key);
             }

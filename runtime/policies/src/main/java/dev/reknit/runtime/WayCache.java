@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
@@ -21,10 +22,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class WayCache {
     /** The plan of a way whose set-up failed and will be retried. */
-    private static final Plan FAILED = new Plan(List.of(), Classification.DEFAULT, List::of);
+    private static final Plan FAILED = new Plan(List.of(), Classification.DEFAULT);
 
     private final GuardTarget guarded;
-    private final SetupFailures failures;
+
+    /** Null until a set-up has failed. Guarded by this. */
+    private @Nullable SetupFailures failures;
 
     /** Empty until the method has been found. */
     private volatile Optional<Guarded> method;
@@ -41,7 +44,7 @@ final class WayCache {
 
     private WayCache(GuardTarget guarded, Optional<Guarded> method, Environment environment, int slots) {
         this.guarded = guarded;
-        this.failures = new SetupFailures(environment);
+
         this.method = method;
         this.environment = environment;
         this.slots = slots;
@@ -74,7 +77,7 @@ final class WayCache {
     /** The way for objects of a class; for a static method, null. */
     Way of(@Nullable Class<?> type) {
         Way known = type == null ? ofStatic : byClass.get(type);
-        if (known != null && !(isFailed(known) && failures.isRetryDue())) {
+        if (known != null && !(isFailed(known) && failures().isRetryDue())) {
             return known;
         }
         if (type == null) {
@@ -82,6 +85,13 @@ final class WayCache {
         }
         byClass.remove(type);
         return byClass.get(type);
+    }
+
+    private synchronized SetupFailures failures() {
+        if (failures == null) {
+            failures = new SetupFailures(environment);
+        }
+        return failures;
     }
 
     private synchronized Way layStatic(@Nullable Way replaced) {
@@ -109,7 +119,7 @@ final class WayCache {
             environment.planned(PlanBuilder.context(target, type, environment).status(), plan);
             return way;
         } catch (Exception | LinkageError failure) {
-            failures.add(method.map(Guarded::site).orElse(guarded.site()), failure);
+            failures().add(method.map(Guarded::site).orElse(guarded.site()), failure);
             if (method.isPresent() && PlanBuilder.isRecorded(method.get())) {
                 throw new IncompleteRuntimeException(
                         guarded.site() + " must not run unrecorded. Fix its policies: " + failure, failure);
@@ -127,7 +137,7 @@ final class WayCache {
         } catch (Exception | LinkageError failure) {
             TransientErrors.throwIfCauseOf(failure);
             IncompleteRuntimeException.throwIfCauseOf(failure);
-            if (!configured.isUsed()) {
+            if (configured == null || !configured.isUsed()) {
                 throw failure;
             }
             Plan written = PlanBuilder.link(target, type, environment, Overrides.none(target.method(), bean));
@@ -141,12 +151,16 @@ final class WayCache {
         }
     }
 
-    /** What is configured for calls on objects of a class. */
-    private static Overrides configured(Guarded target, @Nullable Class<?> type, Environment environment) {
+    /** Returns the settings for a receiver class; null if the application has no configuration at all. */
+    private static @Nullable Overrides configured(Guarded target, @Nullable Class<?> type, Environment environment) {
+        Class<?> bean = target.bean(type);
         if (target.isIntercepted()) {
-            return Overrides.none(target.method(), target.bean(type));
+            return Overrides.none(target.method(), bean);
         }
-        return environment.configuration().overrides(target.configuredAs(type), target.method(), target.bean(type));
+        Configuration configuration = PlanBuilder.mayNameConfiguration(target, bean)
+                ? environment.configuration()
+                : environment.lazyConfiguration().forPlan(bean.getClassLoader());
+        return configuration == null ? null : configuration.overrides(target.configuredAs(type), target.method(), bean);
     }
 
     /**
@@ -167,7 +181,8 @@ final class WayCache {
             try {
                 renewed.prepared.put(key(each), PlanBuilder.link(target, each, environment, configured));
             } catch (Exception | LinkageError failure) {
-                environment.configuration().rejected(target.site(), configured, failure);
+                Overrides asked = configured != null ? configured : Overrides.none(target.method(), target.bean(each));
+                environment.configuration().rejected(target.site(), asked, failure);
                 return this;
             }
         }

@@ -7,12 +7,14 @@ import dev.reknit.CircuitBreaker;
 import dev.reknit.Journaled;
 import dev.reknit.Retry;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +23,53 @@ import org.slf4j.LoggerFactory;
 /** The classes that a first use loads in a new JVM. They determine its time, and do not vary with the machine's load. */
 @Tag("integration")
 class ColdStartTest {
+    // The classes that a first call may load. Each costs about 0.3 ms, so add one only if every such call needs it.
+    // Names
+    // are relative to this package, or after "~" to that of the annotations.
+
+    /** For a method that only has {@code @Retry}, and succeeds. */
+    private static final String WITHOUT_PLAN = """
+            Admission Admission$1 Admission$2 Admission$3 Classification Declared Detour Environment
+            Environment$Callbacks FastPaths Gate GuardTarget GuardTarget$Named Guarded LazyConfiguration PerClass Plan
+            PolicyFactories PolicyFactory States States$1 States$Table Way event.Event event.Listener event.Site
+            internal.SourceProbe internal.StackReserve metrics.Metrics repeat.AttemptMark repeat.FirstAttempts$Effect
+            time.Clock time.Scheduler time.SystemTime ~Classifier ~Key ~Verdict$Repeat
+            """;
+
+    /** In addition, for a plan with a retry and a breaker. */
+    private static final String PLAN = """
+            DeferredResult DeferredResults FailureMatcher GeneratedClasses GuardedMethod Guards Layer MetaAnnotations
+            MethodStatus Observers Parts PlanBuilder PlanContext Policy States$Key Supertypes Violation WayCache
+            WayCache$1 budget.BudgetNumbers circuitbreaker.BitWindow circuitbreaker.Breaker
+            circuitbreaker.BreakerCounters circuitbreaker.BreakerListener circuitbreaker.BreakerMonitoring
+            circuitbreaker.BreakerNumbers circuitbreaker.BreakerPolicy circuitbreaker.BreakerSelector
+            circuitbreaker.BreakerSelector$One circuitbreaker.BreakerSettings circuitbreaker.CircuitBreakerFactory
+            circuitbreaker.CircuitState circuitbreaker.CircuitState$Closed circuitbreaker.CircuitState$Forced
+            circuitbreaker.CircuitState$HalfOpen circuitbreaker.CircuitState$Open circuitbreaker.OneAdmission
+            circuitbreaker.PackedCounts circuitbreaker.RingWindow circuitbreaker.StateChangePublisher
+            circuitbreaker.Ticket circuitbreaker.TimeWindow circuitbreaker.Window config.SettingException
+            input.ReadOnce internal.IncompleteRuntimeException internal.LazyBean metrics.BreakerMeters metrics.Counter
+            metrics.Instrument metrics.InvocationMeters metrics.MeterSet metrics.RetryMeters metrics.RetryMeters$End
+            retry.BackoffDelays retry.RetryFactory retry.RetryNumbers retry.RetryPolicy retry.RetrySettings
+            time.Daemons time.Daemons$Creation time.Nanos view.Viewed ~Backoff ~BreakerScope ~BreakerState
+            ~BreakerWindow ~CircuitBreaker ~CircuitBreakerOpenException ~FaultToleranceException
+            ~ResultRejectedException ~Retry
+            """;
+
+    /** In addition, for a failed attempt and its log lines. */
+    private static final String RETRY = """
+            CallDriver CallDriver$1 CallMemory Causes Deadline Invoker LayerChain LayerChain$Step ListenerFrame Pause
+            Repeats Run Run$MarkedAttempt circuitbreaker.Breaker$LastFailure circuitbreaker.BreakerLayer
+            client.HttpTypes event.Event$AtSite event.Event$AttemptFailed event.Event$CallRecovered event.EventCode
+            event.Events event.ExtensionEvent event.Fields event.JfrListener event.Kind event.LogBudget
+            event.LogFormat event.LogbackLayouts event.OccurrenceListener event.Severity event.Slf4jListener
+            event.Slf4jListener$1 event.Slf4jListener$2 event.Slf4jListener$3 event.StructuredLine
+            internal.ContainerTransactions internal.Host internal.LoggedFailure internal.UnguardedFailure
+            repeat.AttemptMark$Binding repeat.CallMarks repeat.DoubtfulFailures repeat.MarkStack repeat.MarkStack$1
+            retry.RetryDeadline retry.RetryLayer time.Frame time.Frame$Padded time.FrameTable
+            time.Scheduler$Cancellable time.TimeoutWatchdog time.Watch ~RefusedCallException ~RetryAfter ~Verdict
+            """;
+
     @TempDir
     Path directory;
 
@@ -29,12 +78,15 @@ class ColdStartTest {
     static final class End {}
 
     static final class FirstCall {
-        private static int attempts;
+        private static int failures;
+
+        @Retry
+        void retried() {}
 
         @Retry(jitter = 0)
         @CircuitBreaker
         void call() throws IOException {
-            if (attempts++ == 0) {
+            if (failures-- > 0) {
                 throw new IOException("unavailable");
             }
         }
@@ -53,29 +105,66 @@ class ColdStartTest {
     public static void main(String[] arguments) throws IOException {
         LoggerFactory.getLogger(ColdStartTest.class).info("started");
         new Begin();
-        if (arguments[0].equals("call")) {
-            new FirstCall().call();
-        } else {
-            new Counters().add("visits");
+        switch (arguments[0]) {
+            case "retried" -> new FirstCall().retried();
+            case "succeeds" -> new FirstCall().call();
+            case "fails" -> {
+                FirstCall.failures = 1;
+                new FirstCall().call();
+            }
+            default -> new Counters().add("visits");
         }
         new End();
     }
 
     @Test
-    void firstCall_loadsOnlyThePoliciesInUse() throws Exception {
-        List<String> loaded = loadedBy("call");
+    void firstCallWithRetryAlone_buildsNoPlan() throws Exception {
+        assertLoads("retried", "Gate", WITHOUT_PLAN);
+    }
 
-        assertThat(loaded).contains("dev.reknit.runtime.retry.RetryLayer");
-        assertThat(matching(
-                        loaded,
-                        "dev.reknit.runtime.(bulkhead|fallback|hedge|jmx|lock|ratelimit|redundancy|timeout.Timeout)"))
-                .isEmpty();
+    @Test
+    void firstCall_loadsOnlyTheListedClasses() throws Exception {
+        assertLoads("succeeds", "circuitbreaker.Breaker", WITHOUT_PLAN + PLAN);
+    }
+
+    @Test
+    void firstRetry_loadsOnlyTheListedClasses() throws Exception {
+        assertLoads("fails", "retry.RetryLayer", WITHOUT_PLAN + PLAN + RETRY);
+    }
+
+    private void assertLoads(String use, String expected, String allowed) throws Exception {
+        List<String> loaded = loadedBy(use);
+        Set<String> own = matching(loaded, "dev.reknit").stream()
+                .filter(each -> !each.startsWith(ColdStartTest.class.getName()))
+                .map(each -> each.replace("dev.reknit.runtime.", "").replace("dev.reknit.", "~"))
+                .collect(Collectors.toSet());
+
+        assertThat(own).contains(expected);
+        own.removeAll(List.of(allowed.split("\\s+")));
+        assertThat(own).as("classes that are not listed").isEmpty();
         assertThat(matching(loaded, "javax.management|com.github.benmanes")).isEmpty();
         assertThat(matching(loaded, "java.lang.runtime.ObjectMethods"))
                 .as("a record's generated equals, hashCode or toString")
                 .isEmpty();
-        assertThat(matching(loaded, "dev.reknit.*\\$\\$Lambda")).hasSizeLessThan(55);
-        assertThat(matching(loaded, "dev.reknit")).hasSizeLessThan(300);
+    }
+
+    @Test
+    void listedClasses_belongToNoUnusedFeature() {
+        List<String> listed = List.of((WITHOUT_PLAN + PLAN + RETRY).split("\\s+"));
+
+        assertThat(matching(
+                        listed, "(?i)~?(bulkhead|fallback|hedge|leader|lock|ratelimit|redundan|timeout|backedup|pool)"))
+                .as("other policies")
+                .isEmpty();
+        assertThat(matching(listed, "(?i)~?(atomic|backup|checkpoint|durable|journal|state\\.|store|workflow|step)"))
+                .as("durable state")
+                .isEmpty();
+        assertThat(matching(listed, "jmx|metrics.(Catalogue|Gauge|Histogram|Meter$|Meter\\$|MeterType)|.*MXBean"))
+                .as("views of the counters")
+                .isEmpty();
+        assertThat(matching(listed, "config.(?!SettingException)"))
+                .as("configuration")
+                .isEmpty();
     }
 
     @Test
@@ -97,10 +186,14 @@ class ColdStartTest {
 
     @Test
     void builtInPolicies_agreeWithTheirFactories() {
-        for (BuiltInPolicy<?> each : BuiltInPolicy.ALL) {
-            assertThat(each.factory().annotation()).isEqualTo(each.annotation());
-            assertThat(each.factory().position()).isEqualTo(each.position());
-        }
+        List<PolicyFactory<?>> factories = PolicyFactories.BUILT_IN.values().stream()
+                .<PolicyFactory<?>>map(each -> Parts.own(PolicyFactory.class, each))
+                .toList();
+
+        assertThat(factories)
+                .isSortedAccordingTo(Comparator.comparing(PolicyFactory::position))
+                .map(each -> each.annotation().getSimpleName())
+                .containsExactlyElementsOf(PolicyFactories.BUILT_IN.keySet());
     }
 
     private static List<String> matching(List<String> classes, String beginning) {
@@ -111,20 +204,7 @@ class ColdStartTest {
 
     /** Returns the classes that the calling thread loads between the markers. */
     private List<String> loadedBy(String use) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Xlog:class+load:file=classes.log:tid",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ColdStartTest.class.getName(),
-                use);
-        // A variable such as X_ENABLED counts as configuration.
-        builder.environment().keySet().retainAll(List.of("LANG", "LC_ALL", "SystemRoot"));
-        Process process =
-                builder.directory(directory.toFile()).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
+        NewJvm.run(directory, Map.of(), List.of("-Xlog:class+load:file=classes.log:tid"), ColdStartTest.class, use);
         List<String[]> threadAndClass = Files.readAllLines(directory.resolve("classes.log")).stream()
                 .map(line -> line.split("[] ]+"))
                 .dropWhile(each -> !each[1].equals(Begin.class.getName()))

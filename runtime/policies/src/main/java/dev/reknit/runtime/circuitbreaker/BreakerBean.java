@@ -16,10 +16,6 @@ record BreakerBean(Control control) implements Managed, CircuitBreakerMXBean {
         return CircuitBreakerMXBean.class;
     }
 
-    long nanosIn(BreakerState state) {
-        return control.timeIn(state).toNanos();
-    }
-
     @Override
     public int getWindowCalls() {
         return control.view().calls();

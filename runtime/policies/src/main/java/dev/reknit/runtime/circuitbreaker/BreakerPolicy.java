@@ -1,7 +1,7 @@
 package dev.reknit.runtime.circuitbreaker;
 
 import dev.reknit.AllInstancesFailedException;
-import dev.reknit.BreakerState;
+import dev.reknit.BreakerScope;
 import dev.reknit.BulkheadException;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.CircuitBreakerOpenException;
@@ -15,7 +15,6 @@ import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
-import dev.reknit.runtime.circuitbreaker.CircuitBreakers.Control;
 import dev.reknit.runtime.event.Event.CallRejected;
 import dev.reknit.runtime.event.Event.SettingsDiffer;
 import dev.reknit.runtime.event.Site;
@@ -49,26 +48,21 @@ final class BreakerPolicy implements Policy {
         method = context.method();
         site = method.site();
         environment = context.environment();
-        breakers = BreakerSelector.of(breaker, settings, context);
-        meters = meters(context);
+        meters = new BreakerMeters(context.meters());
+        breakers = BreakerSelector.of(breaker, settings, meters, context);
+        monitor(context);
         ofName = name.isEmpty() ? null : context.named(name, NamedSettings.class, NamedSettings::new);
     }
 
-    /** Meters, and a bean, for a breaker that all calls share. */
-    private BreakerMeters meters(PlanContext context) {
-        if (!(breakers instanceof BreakerSelector.One one)) {
-            return new BreakerMeters(context.meters(), () -> null, () -> 0, () -> 0, () -> 0);
+    /** Registers the gauges and the bean. Both describe one breaker, so a method with many has no bean and reads 0. */
+    private void monitor(PlanContext context) {
+        if (breakers instanceof BreakerSelector.One one) {
+            BreakerMonitoring monitoring = new BreakerMonitoring(one.breaker(), clock());
+            context.stateOrElse(BreakerScope.METHOD, name, BreakerMonitoring.class, monitoring);
+            context.meters().whenRead(monitoring);
+        } else {
+            BreakerMeters.addGauges(context.meters(), () -> null, () -> 0, () -> 0, () -> 0);
         }
-        Breaker shared = one.breaker();
-        var bean = name.isEmpty()
-                ? context.state(BreakerBean.class, () -> new BreakerBean(new Control(shared, clock())))
-                : context.named(name, BreakerBean.class, () -> new BreakerBean(new Control(shared, clock())));
-        return new BreakerMeters(
-                context.meters(),
-                shared::state,
-                () -> bean.nanosIn(BreakerState.CLOSED),
-                () -> bean.nanosIn(BreakerState.OPEN),
-                () -> bean.nanosIn(BreakerState.HALF_OPEN));
     }
 
     @Override
@@ -171,6 +165,9 @@ final class BreakerPolicy implements Policy {
     }
 
     private boolean isLocal(Run run, Throwable failure) {
+        if (!FailureMatcher.isCausedByPolicy(failure)) {
+            return run.classification().isNeutral(run.self(), null, failure);
+        }
         if (failure instanceof AllInstancesFailedException all) {
             return !all.failures().isEmpty() && all.failures().stream().allMatch(each -> isLocal(run, each.failure()));
         }

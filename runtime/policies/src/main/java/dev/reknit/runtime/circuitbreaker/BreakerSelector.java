@@ -4,7 +4,7 @@ import dev.reknit.BreakerScope;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.metrics.Catalogue;
+import dev.reknit.runtime.metrics.BreakerMeters;
 import dev.reknit.runtime.scope.CallScope;
 import dev.reknit.runtime.time.Clock;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,22 +32,23 @@ sealed interface BreakerSelector permits BreakerSelector.One, BreakerGroup {
     }
 
     /** The breakers of a method, those that are there already included. */
-    static BreakerSelector of(CircuitBreaker breaker, BreakerSettings settings, PlanContext context) {
+    static BreakerSelector of(
+            CircuitBreaker breaker, BreakerSettings settings, BreakerMeters meters, PlanContext context) {
         Site site = context.method().site();
         String name = breaker.name();
         Clock clock = context.environment().clock();
-        StateChangePublisher announcer = new StateChangePublisher(
-                context.environment(), site, context.meters().counter(Catalogue.BREAKER_OPENED));
+        StateChangePublisher announcer = new StateChangePublisher(context.environment(), site, meters);
         Site shared = breaker.scope() == BreakerScope.CLASS ? new Site(context.bean(), "*") : site;
         String called = name.isEmpty() ? shared.toString() : name;
-        CallScope scope = new CallScope("CircuitBreaker", breaker.scope(), name, context);
-        return switch (breaker.scope()) {
-            case METHOD, CLASS ->
-                new One(scope.state(
-                        Breaker.class, () -> new Breaker(called, settings, announcer, new AtomicLong(), clock)));
-            case INSTANCE ->
-                scope.state(BreakerGroup.class, () -> BreakerGroup.byInstance(called, settings, announcer, clock));
-            case KEY -> scope.state(BreakerGroup.class, () -> BreakerGroup.byKey(called, settings, announcer, clock));
-        };
+        if (breaker.scope() == BreakerScope.METHOD || breaker.scope() == BreakerScope.CLASS) {
+            Breaker initial = new Breaker(called, settings, announcer, new AtomicLong(), clock);
+            return new One(context.stateOrElse(breaker.scope(), name.strip(), Breaker.class, initial));
+        }
+        return new CallScope("CircuitBreaker", breaker.scope(), name, context)
+                .state(
+                        BreakerGroup.class,
+                        () -> breaker.scope() == BreakerScope.INSTANCE
+                                ? BreakerGroup.byInstance(called, settings, announcer, clock)
+                                : BreakerGroup.byKey(called, settings, announcer, clock));
     }
 }

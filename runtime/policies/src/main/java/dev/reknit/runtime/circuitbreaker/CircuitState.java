@@ -13,8 +13,8 @@ abstract sealed class CircuitState {
     /** Instead of a ticket: it depends on the time and on others whether the call may pass. */
     static final long ASK = -1;
 
-    /** A window that is never clean. */
-    private static final Window NOT_QUIET = new TimeWindow(1, 0);
+    /** Never clean, because nothing is recorded in it. */
+    private static final Window NOT_QUIET = new BitWindow(1);
 
     /** Instead of a ticket: the call is rejected. */
     static final long REJECTED = -2;

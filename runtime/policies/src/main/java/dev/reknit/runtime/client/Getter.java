@@ -53,6 +53,10 @@ public final class Getter extends ClassValue<Optional<MethodHandle>> {
         }
     }
 
+    List<String> owners() {
+        return owners;
+    }
+
     boolean isOf(Class<?> type) {
         return get(type).isPresent();
     }

@@ -181,6 +181,13 @@ public final class HttpMessages {
                 (failure, name) -> header.read(http.read(details.read(failure)), name));
     }
 
+    /** Returns the names of the types whose objects are {@linkplain #isReadable readable}. */
+    static List<String> readableTypes() {
+        return Stream.concat(FORMATS.stream().map(Format::key), Stream.of(WRAPPERS))
+                .flatMap(each -> each.owners().stream())
+                .toList();
+    }
+
     /** Returns whether objects of a type have a status that this class can read. */
     public static boolean isReadable(Class<?> type) {
         return FORMAT.get(type) != -1;

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.config;
 
 import dev.reknit.runtime.event.ConfigurationEvent;
+import dev.reknit.runtime.internal.SourceProbe;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * collected. Safe for use by several threads.
  */
 final class ClassPathFiles {
-    static final String NAME = "reknit.properties";
+    static final String NAME = SourceProbe.FILE;
 
     private final Map<ClassLoader, Copies> byLoader = new WeakHashMap<>();
     private final Consumer<? super ConfigurationEvent> events;
@@ -47,6 +48,11 @@ final class ClassPathFiles {
     /** Returns the files that {@link #of} leaves out because they cannot be read. */
     synchronized List<UnreadFile> unread(@Nullable ClassLoader loader) {
         return copies(loader).unread();
+    }
+
+    /** Records that a loader has no file, until {@link #clear}. */
+    synchronized void assumeNone(ClassLoader loader) {
+        byLoader.put(loader, Copies.NONE);
     }
 
     /** Forgets what was read. */

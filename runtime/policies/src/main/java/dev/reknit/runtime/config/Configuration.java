@@ -98,13 +98,36 @@ public final class Configuration {
     }
 
     /**
+     * Begins to poll the file now, unless that has begun or no scheduler was {@linkplain #watchedBy set}.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void watchNow() {
+        Scheduler scheduler = watch.getAndSet(null);
+        if (scheduler != null) {
+            pollAndRepeat(scheduler);
+        }
+    }
+
+    /**
+     * Starts from empty sources, because plans were built without settings before this object existed. A setting that
+     * has appeared since then counts as a change when it is read, so those plans are rebuilt.
+     *
+     * @param loaders the class loaders that had no file
+     * @hidden Internal; not part of the API.
+     */
+    public void assumeEmpty(Collection<ClassLoader> loaders) {
+        sources.assumeEmpty(loaders);
+    }
+
+    /**
      * Whether nothing at all is configured for classes of a loader.
      *
      * @hidden Internal; not part of the API.
      */
     public boolean isEmpty(@Nullable ClassLoader loader) {
         boolean empty = sources.isEmpty(loader);
-        tellUnreadable();
+        reportUnreadable();
         return empty;
     }
 
@@ -126,7 +149,7 @@ public final class Configuration {
      */
     public Overrides overrides(Target target, Method method, Class<?> bean) {
         Settings settings = sources.of(bean.getClassLoader());
-        tellUnreadable();
+        reportUnreadable();
         if (!settings.isEmpty()) {
             for (Class<?> each = bean; each != null && each.getClassLoader() != null; each = each.getSuperclass()) {
                 if (inspected.add(each)) {
@@ -136,7 +159,7 @@ public final class Configuration {
         }
         Scheduler scheduler = watch.getAndSet(null);
         if (scheduler != null) {
-            lookLater(scheduler);
+            schedulePoll(scheduler);
         }
         return new Overrides(
                 settings,
@@ -161,7 +184,7 @@ public final class Configuration {
      */
     public Map<String, Setting> named(String prefix, Collection<String> words, @Nullable ClassLoader loader) {
         Settings settings = sources.of(loader);
-        tellUnreadable();
+        reportUnreadable();
         Map<String, Setting> found = new HashMap<>();
         for (String each : words) {
             Setting setting = settings.find(List.of(prefix + each));
@@ -196,7 +219,7 @@ public final class Configuration {
      */
     public void checkReadable(String subject, @Nullable ClassLoader loader) {
         UnreadFile file = sources.unread(loader);
-        tellUnreadable();
+        reportUnreadable();
         if (file != null) {
             throw new IllegalArgumentException("Cannot open " + subject + ": its settings may be in " + file.name()
                     + ", which cannot be read: " + file.reason()
@@ -315,16 +338,18 @@ public final class Configuration {
         change(sources::poll);
     }
 
-    private void lookLater(Scheduler scheduler) {
+    private void schedulePoll(Scheduler scheduler) {
         long wait = pollNanos();
         if (wait > 0) {
-            scheduler.schedule(wait, () -> {
-                try {
-                    poll();
-                } finally {
-                    lookLater(scheduler);
-                }
-            });
+            scheduler.schedule(wait, () -> pollAndRepeat(scheduler));
+        }
+    }
+
+    private void pollAndRepeat(Scheduler scheduler) {
+        try {
+            poll();
+        } finally {
+            schedulePoll(scheduler);
         }
     }
 
@@ -344,7 +369,7 @@ public final class Configuration {
             Map<ClassLoader, Map<String, String>> before = sources.values(loaders);
             edit.run();
             Set<String> changed = Sources.difference(before, sources.values(loaders));
-            tellUnreadable();
+            reportUnreadable();
             if (!changed.isEmpty()) {
                 reports.forget(changed);
                 for (Class<?> each : List.copyOf(inspected)) {
@@ -357,7 +382,7 @@ public final class Configuration {
         }
     }
 
-    private void tellUnreadable() {
+    private void reportUnreadable() {
         for (Event each = unreadable.poll(); each != null; each = unreadable.poll()) {
             events.accept(each);
         }

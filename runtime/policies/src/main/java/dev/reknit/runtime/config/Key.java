@@ -1,5 +1,6 @@
 package dev.reknit.runtime.config;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Collection;
@@ -32,18 +33,13 @@ public record Key(String type, String method, String parameters, String policy, 
     static final String PROGRAM = "reknit";
 
     /** MicroProfile's switch for all policies but {@code Fallback}. */
-    static final String NON_FALLBACK = "MP_Fault_Tolerance_NonFallback_Enabled";
+    static final String NON_FALLBACK = SourceProbe.NON_FALLBACK;
 
     /** How often the file in the working folder is looked at. */
     static final String POLL = "reknit/config/poll";
 
     /** Before the name of a store, a dot, and what is set for it; what a store knows is looked at when it is opened. */
-    static final String STORE = "reknit.store.";
-
-    /** Before what is set for the place of locks, which is looked at when that is opened. */
-    private static final String LOCKS = "reknit.locks.";
-
-    private static final String JDBC = "reknit.jdbc.";
+    static final String STORE = SourceProbe.STORE;
 
     private static final String DEFAULTS_SYNTAX =
             Defaults.PREFIX + "Policy/attribute, " + Defaults.CONFIGS + "<name>/Policy/attribute";
@@ -73,7 +69,7 @@ public record Key(String type, String method, String parameters, String policy, 
         if (text.startsWith(STORE)) {
             return ofStore(text);
         }
-        if (text.startsWith(LOCKS) || text.startsWith(JDBC)) {
+        if (SourceProbe.isStorageKey(text)) {
             return new Key("", "", "", "", STORE);
         }
         if (OF_PROCESS.contains(text)) {
@@ -185,15 +181,6 @@ public record Key(String type, String method, String parameters, String policy, 
         return text.substring(text.lastIndexOf('/') + 1);
     }
 
-    /** Whether a name can be a key at all; asked first, as it needs no policies, which take long to find. */
-    static boolean mayBe(String text) {
-        return text.indexOf('/') >= 0 || text.equals(NON_FALLBACK) || isOfPlace(text);
-    }
-
-    private static boolean isOfPlace(String text) {
-        return text.startsWith(STORE) || text.startsWith(LOCKS) || text.startsWith(JDBC);
-    }
-
     /** Whether a name that is nobody's for certain looks like a key: it ends with a policy and an attribute. */
     static boolean isLike(String text, Policies policies) {
         String[] parts = text.split("/", -1);
@@ -202,7 +189,7 @@ public record Key(String type, String method, String parameters, String policy, 
         }
         return text.equals(NON_FALLBACK)
                 || parts[0].equals(PROGRAM)
-                || isOfPlace(text)
+                || SourceProbe.isStorageKey(text)
                 || parts.length > 1 && parts.length < 5 && policies.has(parts[parts.length - 2])
                 || (parts.length == 2 || parts.length == 3)
                         && WHOLE.contains(parts[parts.length - 1])

@@ -233,6 +233,15 @@ public final class Overrides {
 
     /** The values of an annotation that is in force, and where each was set. */
     public PolicyView view(Annotation inForce) {
+        return view(inForce, origins);
+    }
+
+    /** Returns the values of an annotation that no setting affects. */
+    public static PolicyView viewAsWritten(Annotation written) {
+        return view(written, Map.of());
+    }
+
+    private static PolicyView view(Annotation inForce, Map<String, Setting> origins) {
         String policy = inForce.annotationType().getSimpleName();
         List<PolicyView.Value> values = new ArrayList<>();
         for (Method each : inForce.annotationType().getDeclaredMethods()) {

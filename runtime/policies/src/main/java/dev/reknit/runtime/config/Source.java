@@ -1,5 +1,6 @@
 package dev.reknit.runtime.config;
 
+import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -41,7 +42,7 @@ interface Source {
         for (String each : properties.stringPropertyNames()) {
             // Another thread may remove one meanwhile.
             String value = properties.getProperty(each);
-            if (value != null && Key.mayBe(each) && Key.isLike(each, policies.get())) {
+            if (value != null && SourceProbe.mayBeKey(each) && Key.isLike(each, policies.get())) {
                 found.add(new Setting(each, value, "system property"));
             }
         }
@@ -51,12 +52,8 @@ interface Source {
     /** The environment variables that could stand for keys. */
     static Variables of(Map<String, String> environment, Policies policies) {
         Map<String, String> found = new LinkedHashMap<>();
-        List<String> infixes = new ArrayList<>();
-        for (String each : policies.names()) {
-            infixes.add("_" + each.toUpperCase(Locale.ROOT) + "_");
-        }
         for (Map.Entry<String, String> each : environment.entrySet()) {
-            if (Variables.mayBeKey(each.getKey(), infixes)) {
+            if (SourceProbe.mayBeVariable(each.getKey(), policies.names())) {
                 found.put(each.getKey(), each.getValue());
             }
         }
@@ -95,20 +92,6 @@ interface Source {
         private static final int SHORTEST = 4;
         private static final int MOST_LETTERS = 2;
 
-        private static boolean mayBeKey(String name, List<String> policyInfixes) {
-            String upper = mapped(name).toUpperCase(Locale.ROOT);
-            String delimited = "_" + upper;
-            for (String each : policyInfixes) {
-                if (delimited.contains(each)) {
-                    return true;
-                }
-            }
-            return upper.endsWith("_ENABLED")
-                    || upper.endsWith("_ORDER")
-                    || upper.endsWith("_CONFIGURATION")
-                    || upper.startsWith("REKNIT_");
-        }
-
         /**
          * What is wrong with names that are nearly those of an attribute. Others may be for anybody: programs have variables such as
          * {@code TIMEOUT_SECONDS} of their own.
@@ -116,7 +99,7 @@ interface Source {
         List<String> misspelt(Policies policies) {
             List<String> found = new ArrayList<>();
             for (String name : byName.keySet()) {
-                String upper = mapped(name).toUpperCase(Locale.ROOT);
+                String upper = SourceProbe.variableName(name).toUpperCase(Locale.ROOT);
                 for (String policy : policies.names()) {
                     String before = policy.toUpperCase(Locale.ROOT) + "_";
                     int at = ("_" + upper).lastIndexOf("_" + before);
@@ -147,22 +130,12 @@ interface Source {
                             .filter(each -> Spelling.distance(last, each) <= MOST_LETTERS);
         }
 
-        private static String mapped(String key) {
-            char[] name = key.toCharArray();
-            for (int i = 0; i < name.length; i++) {
-                if (name[i] >= 128 || !Character.isLetterOrDigit(name[i])) {
-                    name[i] = '_';
-                }
-            }
-            return new String(name);
-        }
-
         @Override
         public @Nullable Setting find(String key) {
             if (byName.isEmpty()) {
                 return null;
             }
-            String mapped = mapped(key);
+            String mapped = SourceProbe.variableName(key);
             for (String name : List.of(key, mapped, mapped.toUpperCase(Locale.ROOT))) {
                 String value = byName.get(name);
                 if (value != null) {
@@ -184,9 +157,10 @@ interface Source {
 
         @Override
         public boolean hasPrefix(String prefix) {
-            String wanted = mapped(prefix);
+            String wanted = SourceProbe.variableName(prefix);
             return byName.keySet().stream()
-                    .anyMatch(each -> mapped(each).regionMatches(true, 0, wanted, 0, wanted.length()));
+                    .anyMatch(
+                            each -> SourceProbe.variableName(each).regionMatches(true, 0, wanted, 0, wanted.length()));
         }
     }
 }

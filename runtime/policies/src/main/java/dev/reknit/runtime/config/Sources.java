@@ -1,6 +1,7 @@
 package dev.reknit.runtime.config;
 
 import dev.reknit.runtime.event.ConfigurationEvent;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -88,6 +89,12 @@ final class Sources {
                 file.settings()));
         common = now;
         return now;
+    }
+
+    /** Takes all sources as already read and empty; the class path only for the given loaders. */
+    synchronized void assumeEmpty(Collection<ClassLoader> loaders) {
+        common = Settings.of(List.of());
+        loaders.forEach(classPath::assumeNone);
     }
 
     /** Replaces all sources with one setting. */

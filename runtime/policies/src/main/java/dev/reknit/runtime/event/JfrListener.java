@@ -1,5 +1,7 @@
 package dev.reknit.runtime.event;
 
+import jdk.jfr.FlightRecorder;
+
 /**
  * Writes each event to Java's flight recorder, as {@code dev.reknit.} and the name of its record: in the category
  * "Reknit", without stack trace, which would show the same frames every time. While no recording wants them, events
@@ -20,7 +22,7 @@ public final class JfrListener implements OccurrenceListener {
             return false;
         }
         try {
-            return JfrType.isRecorded(type);
+            return FlightRecorder.isInitialized() && JfrType.isRecorded(type);
         } catch (LinkageError noRecorder) {
             missing = true;
             return false;

@@ -11,7 +11,6 @@ import jdk.jfr.AnnotationElement;
 import jdk.jfr.Category;
 import jdk.jfr.Description;
 import jdk.jfr.EventFactory;
-import jdk.jfr.FlightRecorder;
 import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
@@ -71,7 +70,7 @@ final class JfrType {
 
     /** Whether a recording has a use for events of a record. */
     static boolean isRecorded(Class<? extends Event> type) {
-        return FlightRecorder.isInitialized() && type.isRecord() && of(type).isEnabled();
+        return type.isRecord() && of(type).isEnabled();
     }
 
     static JfrType of(Class<? extends Event> type) {

@@ -8,10 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes and reads {@code name=value} pairs, each preceded by a space. */
 final class LogFormat {
-    /** Possessive quantifiers keep the matcher from recursing on long values. */
-    private static final Pattern TYPED_PAIR = Pattern.compile(" (\\w+)=(?:(-?\\d+)|\"((?:[^\"\\\\]++|\\\\.)*+)\")");
+    /** A holder, so that writing a line compiles no pattern. */
+    private static final class Patterns {
+        /** Possessive quantifiers keep the matcher from recursing on long values. */
+        static final Pattern TYPED_PAIR = Pattern.compile(" (\\w+)=(?:(-?\\d+)|\"((?:[^\"\\\\]++|\\\\.)*+)\")");
 
-    private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
+        static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
+    }
 
     private LogFormat() {}
 
@@ -30,7 +33,7 @@ final class LogFormat {
     /** Reads the output of {@link #appendTyped} from an index to the end; returns null for any other text. */
     static @Nullable Map<String, Object> parseTyped(String line, int from) {
         Map<String, Object> values = new LinkedHashMap<>();
-        Matcher pair = TYPED_PAIR.matcher(line);
+        Matcher pair = Patterns.TYPED_PAIR.matcher(line);
         for (int at = from; at < line.length(); at = pair.end()) {
             if (!pair.region(at, line.length()).lookingAt()) {
                 return null;
@@ -41,7 +44,7 @@ final class LogFormat {
                         pair.group(1),
                         number != null
                                 ? Long.valueOf(number)
-                                : ESCAPE.matcher(pair.group(3)).replaceAll("$1"));
+                                : Patterns.ESCAPE.matcher(pair.group(3)).replaceAll("$1"));
             } catch (NumberFormatException tooLarge) {
                 return null;
             }

@@ -1,7 +1,9 @@
 package dev.reknit.runtime.event;
 
 import dev.reknit.runtime.internal.LoggedFailure;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -30,28 +32,12 @@ public final class Slf4jListener implements Listener {
     private final Map<String, Logger> loggers = new ConcurrentHashMap<>();
 
     /** By the class that owns the site, so that they go when it does. */
-    private final ClassValue<Map<Source, LogBudget>> budgets = new ClassValue<>() {
+    private final ClassValue<Map<List<Object>, LogBudget>> budgets = new ClassValue<>() {
         @Override
-        protected Map<Source, LogBudget> computeValue(Class<?> owner) {
+        protected Map<List<Object>, LogBudget> computeValue(Class<?> owner) {
             return new ConcurrentHashMap<>();
         }
     };
-
-    private record Source(Class<? extends Event> type, String code, String member) {
-        // Written out, because linking the generated methods slows down the first call.
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Source that
-                    && type == that.type
-                    && code.equals(that.code)
-                    && member.equals(that.member);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * code.hashCode() + member.hashCode();
-        }
-    }
 
     /** Creates a listener over the SLF4J that this class sees. */
     public Slf4jListener() {}
@@ -117,10 +103,14 @@ public final class Slf4jListener implements Listener {
     }
 
     private LogBudget budget(Event event, Site site) {
-        Map<Source, LogBudget> ofOwner = budgets.get(site.owner());
-        Source source = new Source(event.getClass(), event.eventCode().name(), site.member());
+        Map<List<Object>, LogBudget> ofOwner = budgets.get(site.owner());
+        List<Object> source = List.of(event.getClass(), event.eventCode().name(), site.member());
         LogBudget known = ofOwner.get(source);
-        return known != null ? known : ofOwner.computeIfAbsent(source, any -> new LogBudget());
+        if (known != null) {
+            return known;
+        }
+        LogBudget created = new LogBudget();
+        return Objects.requireNonNullElse(ofOwner.putIfAbsent(source, created), created);
     }
 
     private void write(Logger logger, Event event, long suppressed) {

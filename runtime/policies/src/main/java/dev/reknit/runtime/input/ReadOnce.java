@@ -24,8 +24,12 @@ public final class ReadOnce {
      * file.
      */
     public static boolean isReadOnce(Class<?> type) {
-        return !WritableByteChannel.class.isAssignableFrom(type)
-                && KINDS.stream().anyMatch(each -> each.isAssignableFrom(type));
+        for (Class<?> each : KINDS) {
+            if (each.isAssignableFrom(type)) {
+                return !WritableByteChannel.class.isAssignableFrom(type);
+            }
+        }
+        return false;
     }
 
     /** Returns whether any of the types can be read only once. */

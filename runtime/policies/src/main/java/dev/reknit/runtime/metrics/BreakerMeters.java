@@ -12,29 +12,47 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class BreakerMeters {
+    static final String CALLS = "ft.circuitbreaker.calls.total";
+    static final String OPENED = "ft.circuitbreaker.opened.total";
+
     private final Counter succeeded;
     private final Counter failed;
     private final Counter prevented;
     private final Counter opened;
 
-    /**
-     * The meters of a method.
-     *
-     * @param current the state that its breaker has now; null if there is none
-     * @param closedNanos how long its breaker has been closed in all, the present included
-     * @param openNanos how long it has been open
-     * @param halfOpenNanos how long it has been half-open
-     */
+    /** Creates the counters of a method. */
+    public BreakerMeters(MeterSet set) {
+        succeeded = set.counter(CALLS, "success");
+        failed = set.counter(CALLS, "failure");
+        prevented = set.counter(CALLS, "circuitBreakerOpen");
+        opened = set.counter(OPENED);
+    }
+
+    /** Creates the counters of a method, and {@linkplain #addGauges adds its gauges}. */
     public BreakerMeters(
             MeterSet set,
             Supplier<@Nullable BreakerState> current,
             LongSupplier closedNanos,
             LongSupplier openNanos,
             LongSupplier halfOpenNanos) {
-        succeeded = set.counter(Catalogue.BREAKER_CALLS, "success");
-        failed = set.counter(Catalogue.BREAKER_CALLS, "failure");
-        prevented = set.counter(Catalogue.BREAKER_CALLS, "circuitBreakerOpen");
-        opened = set.counter(Catalogue.BREAKER_OPENED);
+        this(set);
+        addGauges(set, current, closedNanos, openNanos, halfOpenNanos);
+    }
+
+    /**
+     * Adds the gauges of a method's breaker.
+     *
+     * @param current the breaker's state; null if the method has no single breaker
+     * @param closedNanos the total time for which it has been closed, up to now
+     * @param openNanos the same for the open state
+     * @param halfOpenNanos the same for the half-open state
+     */
+    public static void addGauges(
+            MeterSet set,
+            Supplier<@Nullable BreakerState> current,
+            LongSupplier closedNanos,
+            LongSupplier openNanos,
+            LongSupplier halfOpenNanos) {
         set.gauge(Catalogue.BREAKER_STATE, closedNanos, "closed");
         set.gauge(Catalogue.BREAKER_STATE, openNanos, "open");
         set.gauge(Catalogue.BREAKER_STATE, halfOpenNanos, "halfOpen");

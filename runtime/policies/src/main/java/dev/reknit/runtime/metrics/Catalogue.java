@@ -13,18 +13,18 @@ import java.util.List;
 public final class Catalogue {
     /** {@code ft.invocations.total}. */
     public static final MeterType INVOCATIONS =
-            counter("ft.invocations.total", "Calls of the method", "method", "result", "fallback");
+            counter(InvocationMeters.CALLS, "Calls of the method", "method", "result", "fallback");
 
     /** {@code ft.retry.calls.total}. */
     public static final MeterType RETRY_CALLS = counter(
-            "ft.retry.calls.total",
+            RetryMeters.CALLS,
             "Calls by whether they were retried and why no other retry followed",
             "method",
             "retried",
             "retryResult");
 
     /** {@code ft.retry.retries.total}. */
-    public static final MeterType RETRIES = counter("ft.retry.retries.total", "Retries made", "method");
+    public static final MeterType RETRIES = counter(RetryMeters.RETRIES, "Retries made", "method");
 
     /** {@code ft.timeout.calls.total}. */
     public static final MeterType TIMEOUT_CALLS =
@@ -35,8 +35,8 @@ public final class Catalogue {
             histogram("ft.timeout.executionDuration", "How long attempts took, up to their timeout", "method");
 
     /** {@code ft.circuitbreaker.calls.total}. */
-    public static final MeterType BREAKER_CALLS = counter(
-            "ft.circuitbreaker.calls.total", "Attempts by circuit breaker result", "method", "circuitBreakerResult");
+    public static final MeterType BREAKER_CALLS =
+            counter(BreakerMeters.CALLS, "Attempts by circuit breaker result", "method", "circuitBreakerResult");
 
     /** {@code ft.circuitbreaker.state.total}. */
     public static final MeterType BREAKER_STATE = new MeterType(
@@ -51,8 +51,8 @@ public final class Catalogue {
             "ft.circuitbreaker.state.current", "1 for the state that the circuit breaker has now", "method", "state");
 
     /** {@code ft.circuitbreaker.opened.total}. */
-    public static final MeterType BREAKER_OPENED = counter(
-            "ft.circuitbreaker.opened.total", "Times that the circuit breaker went from closed to open", "method");
+    public static final MeterType BREAKER_OPENED =
+            counter(BreakerMeters.OPENED, "Times that the circuit breaker went from closed to open", "method");
 
     /** {@code ft.bulkhead.calls.total}. */
     public static final MeterType BULKHEAD_CALLS = counter(
@@ -351,6 +351,16 @@ public final class Catalogue {
                 CLUSTER_OUTAGES,
                 CLUSTER_REPAIRS,
                 EVENTS);
+    }
+
+    /** Returns the type with a name. */
+    static MeterType named(String name) {
+        for (MeterType each : all()) {
+            if (each.name().equals(name)) {
+                return each;
+            }
+        }
+        throw new IllegalArgumentException("no meter is named " + name);
     }
 
     private static MeterType counter(String name, String description, String... tags) {

@@ -1,13 +1,13 @@
 package dev.reknit.runtime.metrics;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * What callers see of a method: {@code ft.invocations.total}.
  *
  * @hidden Internal; not part of the API.
  */
 public final class InvocationMeters {
+    static final String CALLS = "ft.invocations.total";
+
     private static final String RETURNED = "valueReturned";
     private static final String THROWN = "exceptionThrown";
 
@@ -15,7 +15,7 @@ public final class InvocationMeters {
     private final Counter thrown;
     private final Counter answered;
     private final Counter answerFailed;
-    private final @Nullable Outages outages;
+    private final MeterSet set;
 
     /**
      * The meters of a method.
@@ -23,12 +23,12 @@ public final class InvocationMeters {
      * @param fallback whether it has one
      */
     public InvocationMeters(MeterSet set, boolean fallback) {
-        outages = set.outages();
+        this.set = set;
         String plain = fallback ? "notApplied" : "notDefined";
-        returned = set.counter(Catalogue.INVOCATIONS, RETURNED, plain);
-        thrown = set.counter(Catalogue.INVOCATIONS, THROWN, plain);
-        answered = fallback ? set.counter(Catalogue.INVOCATIONS, RETURNED, "applied") : returned;
-        answerFailed = fallback ? set.counter(Catalogue.INVOCATIONS, THROWN, "applied") : thrown;
+        returned = set.counter(CALLS, RETURNED, plain);
+        thrown = set.counter(CALLS, THROWN, plain);
+        answered = fallback ? set.counter(CALLS, RETURNED, "applied") : returned;
+        answerFailed = fallback ? set.counter(CALLS, THROWN, "applied") : thrown;
     }
 
     /** Counts calls that return without a fallback. */
@@ -45,11 +45,13 @@ public final class InvocationMeters {
     public void ended(boolean value, boolean fallback) {
         if (value) {
             (fallback ? answered : returned).increment();
+            Outages outages = set.existingOutages();
             if (outages != null) {
                 outages.end();
             }
         } else {
             (fallback ? answerFailed : thrown).increment();
+            Outages outages = set.outages();
             if (outages != null) {
                 outages.failed();
             }

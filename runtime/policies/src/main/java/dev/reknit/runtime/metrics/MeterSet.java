@@ -1,7 +1,9 @@
 package dev.reknit.runtime.metrics;
 
+import dev.reknit.runtime.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -9,75 +11,111 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of one thing: a method as called on objects of a class, or something that has a name. Meters are made
- * when a policy asks for them, and stay when the policy goes; asking again gives the same. They can be read once the
- * set is {@linkplain Metrics#show shown}. Safe for use by several threads.
+ * The instruments of one subject: a method on one receiver class, or something with a name. An instrument is created
+ * when a policy first requests it, and outlives that policy, so counts survive changes of the configuration. Exporters
+ * see the set once it is {@linkplain Metrics#show shown}.
+ *
+ * <p>Counting needs no metadata. The first reading looks up the types, and adds the {@linkplain #whenRead deferred}
+ * gauges. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public final class MeterSet {
     private final Metrics metrics;
     private final String subject;
-    private final Map<Meter.Id, Instrument> instruments = new ConcurrentHashMap<>();
 
-    /** By the counters that they count for, so that plans which follow one another have the same. */
+    /** By the meter's name, followed by the values of its tags after the first. */
+    private final Map<List<String>, Instrument> instruments = new ConcurrentHashMap<>();
+
+    private final Map<String, MeterType> types = new ConcurrentHashMap<>();
+
+    /** By the counters that they add to, so that successive plans share them. */
     private final Map<List<Counter>, SuccessCount> successes = new ConcurrentHashMap<>();
 
+    /** By their classes. Guarded by {@link #metrics}, whose lock readers hold and new instruments need. */
+    private final Map<Class<?>, Consumer<MeterSet>> deferred = new HashMap<>();
+
+    private volatile boolean read;
     private volatile @Nullable Sampling sampling;
     private volatile boolean shown;
 
-    /** Null unless it is the set of a method. Set before others know the set. */
-    private @Nullable Outages outages;
+    // Set before the set is shared, and only for a method.
+    private @Nullable Clock outageClock;
+    private long watchedSinceNanos;
+
+    private volatile @Nullable Outages outages;
 
     /**
      * Creates an empty set.
      *
-     * @param subject the value of the first tag of all its meters: the method, class and all, or the name
+     * @param subject the value of the first tag of all its meters: the qualified method, or the name
      */
     public MeterSet(Metrics metrics, String subject) {
         this.metrics = metrics;
         this.subject = subject;
     }
 
-    /** Whether calls that succeed at once are counted now, and how long attempts take is measured. */
+    /** See {@link Metrics#countsSuccesses}. */
     public boolean countsSuccesses() {
         return metrics.countsSuccesses();
     }
 
     /**
-     * A counter.
+     * Returns a counter, creating it on first use.
      *
      * @param tags the values of the tags after the first
      */
     public Counter counter(MeterType type, String... tags) {
-        return (Counter) instrument(type, tags, Counter::new);
+        return counter(declare(type, tags), tags);
     }
 
-    /** A histogram. As {@link #counter}. */
+    /** Returns a counter of the {@link Catalogue} by its name, without loading the catalogue. */
+    Counter counter(String name, String... tags) {
+        List<String> key = key(name, tags);
+        Instrument known = instruments.get(key);
+        return (Counter) (known != null ? known : add(key, new Counter()));
+    }
+
+    /** Returns a histogram; see {@link #counter}. */
     public Histogram histogram(MeterType type, String... tags) {
         return (Histogram) instrument(type, tags, Histogram::new);
     }
 
-    /** A gauge; it reads this from now on. As {@link #counter}. */
+    /** Creates a gauge, or replaces its source; see {@link #counter}. */
     public void gauge(MeterType type, LongSupplier reading, String... tags) {
         ((Gauge) instrument(type, tags, () -> new Gauge(reading))).read(reading);
     }
 
-    /** Counts for all of some counters of this set at once. */
+    /**
+     * Runs a task that adds gauges before the set is first read, or now if it has been. It replaces a waiting task of
+     * the same class.
+     */
+    public void whenRead(Consumer<MeterSet> gauges) {
+        synchronized (metrics) {
+            if (read) {
+                gauges.accept(this);
+            } else {
+                deferred.put(gauges.getClass(), gauges);
+            }
+        }
+    }
+
+    /** Returns a count that adds to several counters of this set with one increment. */
     public SuccessCount successes(List<Counter> counters) {
-        return successes.computeIfAbsent(List.copyOf(counters), all -> new SuccessCount(all, outages));
+        Outages watched = outages();
+        return successes.computeIfAbsent(List.copyOf(counters), all -> new SuccessCount(all, watched));
     }
 
     /**
-     * Picks the calls that are timed.
+     * Returns the sampler that selects the calls to time.
      *
-     * @param nanoTime the clock that they are timed by
-     * @return null if nothing here is measured
+     * @return null if the set has no histogram
      */
     public synchronized @Nullable Sampling sampling(LongSupplier nanoTime) {
         if (sampling == null && instruments.values().stream().anyMatch(Histogram.class::isInstance)) {
@@ -86,85 +124,129 @@ public final class MeterSet {
         return sampling;
     }
 
-    /** Notes from now on when calls fail and succeed again. */
+    /** Records the outages of the subject from now on, and returns the record. */
     public Outages watchOutages(LongSupplier nanoTime) {
-        Outages watched = new Outages(this, nanoTime);
+        Outages watched = new Outages(this, nanoTime, nanoTime.getAsLong());
         outages = watched;
         return watched;
     }
 
+    /** Records the outages of the subject since a time. The record is created on first use. */
+    public void watchOutagesSince(long nanos, Clock clock) {
+        watchedSinceNanos = nanos;
+        outageClock = clock;
+    }
+
+    /** Returns the record of outages; null if they are not watched. */
+    public @Nullable Outages outages() {
+        Outages known = outages;
+        return known != null || outageClock == null ? known : createOutages(outageClock);
+    }
+
+    private synchronized Outages createOutages(Clock clock) {
+        Outages known = outages;
+        if (known == null) {
+            known = new Outages(this, clock::nanoTime, watchedSinceNanos);
+            outages = known;
+        }
+        return known;
+    }
+
+    /** Returns null also if the record has not been needed yet, so that no outage is in progress. */
     @Nullable
-    Outages outages() {
+    Outages existingOutages() {
         return outages;
     }
 
-    /** Times every call from now on, until there are many again. */
-    void timeAnew() {
+    /** Times every call again, until the call rate makes sampling necessary. */
+    void restartSampling() {
         Sampling known = sampling;
         if (known != null) {
             known.restart();
         }
     }
 
-    private Instrument instrument(MeterType type, String[] tags, Supplier<Instrument> make) {
-        Meter.Id id = id(type, tags);
-        Instrument known = instruments.get(id);
-        if (known != null) {
-            return known;
-        }
-        Instrument created = make.get();
-        Instrument made = Objects.requireNonNullElse(instruments.putIfAbsent(id, created), created);
-        if (shown) {
-            metrics.changed(this);
-        }
-        return made;
+    private Instrument instrument(MeterType type, String[] tags, Supplier<Instrument> create) {
+        List<String> key = key(declare(type, tags), tags);
+        Instrument known = instruments.get(key);
+        return known != null ? known : add(key, create.get());
     }
 
-    private Meter.Id id(MeterType type, String[] tags) {
+    /** Checks the tags, registers the type, and returns its name. */
+    private String declare(MeterType type, String[] tags) {
         if (tags.length != type.tags().size() - 1) {
             throw new IllegalArgumentException(type.name() + " has the tags " + type.tags()
                     + "; values for those after the first were " + Arrays.toString(tags));
         }
-        List<String> values = new ArrayList<>(tags.length + 1);
-        values.add(subject);
-        values.addAll(Arrays.asList(tags));
-        return new Meter.Id(type, values);
+        types.putIfAbsent(type.name(), type);
+        return type.name();
     }
 
-    /** Whether it was not shown before. */
+    private static List<String> key(String name, String[] tags) {
+        List<String> key = new ArrayList<>(tags.length + 1);
+        key.add(name);
+        key.addAll(Arrays.asList(tags));
+        return key;
+    }
+
+    private Instrument add(List<String> key, Instrument created) {
+        Instrument added = Objects.requireNonNullElse(instruments.putIfAbsent(key, created), created);
+        if (shown) {
+            metrics.changed(this);
+        }
+        return added;
+    }
+
+    /** Marks the set as shown, and returns whether it was not before. */
     boolean becomesShown() {
         boolean before = shown;
         shown = true;
         return !before;
     }
 
-    /** Hands over what there is. */
+    /** Passes on each instrument with its identity. All readings go through this method. */
     void each(BiConsumer<Meter.Id, Instrument> to) {
-        instruments.forEach(to);
+        addDeferred();
+        instruments.forEach((key, instrument) -> {
+            List<String> tags = new ArrayList<>(key);
+            String name = tags.set(0, subject);
+            to.accept(new Meter.Id(types.computeIfAbsent(name, Catalogue::named), tags), instrument);
+        });
     }
 
-    /** The value of the first tag of all its meters. */
+    private void addDeferred() {
+        if (!read) {
+            synchronized (metrics) {
+                // Cleared first, because adding a gauge reads the set again if there is a subscriber.
+                List<Consumer<MeterSet>> due = List.copyOf(deferred.values());
+                deferred.clear();
+                due.forEach(each -> each.accept(this));
+                read = true;
+            }
+        }
+    }
+
+    /** Returns the value of the first tag of all its meters. */
     public String subject() {
         return subject;
     }
 
-    /** The sum of the meters of a type of which one tag has a value. */
+    /** Returns the sum of the meters of a type that have a value in one tag. */
     public long total(MeterType type, String tag, String value) {
         int index = type.tags().indexOf(tag);
-        long sum = 0;
-        for (Map.Entry<Meter.Id, Instrument> each : instruments.entrySet()) {
-            Meter.Id id = each.getKey();
+        long[] sum = {0};
+        each((id, instrument) -> {
             if (id.type().equals(type) && id.tags().get(index).equals(value)) {
-                sum += each.getValue().value();
+                sum[0] += instrument.value();
             }
-        }
-        return sum;
+        });
+        return sum[0];
     }
 
-    /** All values by name and tags, sorted; of a histogram, how many values there are. */
+    /** Returns all values, sorted by name and tags. For a histogram, that is the number of recorded values. */
     public SortedMap<String, Long> values() {
         SortedMap<String, Long> values = new TreeMap<>();
-        instruments.forEach((id, instrument) -> values.put(new Meter(id).toString(), instrument.value()));
+        each((id, instrument) -> values.put(new Meter(id).toString(), instrument.value()));
         return values;
     }
 }

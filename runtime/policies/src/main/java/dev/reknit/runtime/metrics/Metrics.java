@@ -103,7 +103,7 @@ public final class Metrics {
     private void endOutages() {
         for (WeakReference<MeterSet> each : sets) {
             MeterSet set = each.get();
-            Outages outages = set == null ? null : set.outages();
+            Outages outages = set == null ? null : set.existingOutages();
             if (outages != null) {
                 outages.end();
             }
@@ -121,7 +121,7 @@ public final class Metrics {
         for (WeakReference<MeterSet> each : sets) {
             MeterSet set = each.get();
             if (set != null) {
-                set.timeAnew();
+                set.restartSampling();
             }
         }
     }
@@ -144,7 +144,13 @@ public final class Metrics {
      */
     public synchronized void show(MeterSet set) {
         if (set.becomesShown()) {
-            boolean someAreGone = sets.removeIf(each -> each.get() == null);
+            boolean someAreGone = false;
+            for (int i = sets.size() - 1; i >= 0; i--) {
+                if (sets.get(i).refersTo(null)) {
+                    sets.remove(i);
+                    someAreGone = true;
+                }
+            }
             sets.add(new WeakReference<>(set));
             changed(set);
             if (someAreGone) {

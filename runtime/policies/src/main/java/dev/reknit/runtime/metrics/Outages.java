@@ -15,10 +15,10 @@ public final class Outages {
     private final Lifeline lifeline;
     private volatile boolean shown;
 
-    Outages(MeterSet meters, LongSupplier nanoTime) {
+    Outages(MeterSet meters, LongSupplier nanoTime, long sinceNanos) {
         this.meters = meters;
         this.nanoTime = nanoTime;
-        this.lifeline = new Lifeline(nanoTime.getAsLong());
+        this.lifeline = new Lifeline(sinceNanos);
     }
 
     /** Has a set show what was seen of its subject. */

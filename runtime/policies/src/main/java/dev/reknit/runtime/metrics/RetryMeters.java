@@ -6,6 +6,9 @@ package dev.reknit.runtime.metrics;
  * @hidden Internal; not part of the API.
  */
 public final class RetryMeters {
+    static final String CALLS = "ft.retry.calls.total";
+    static final String RETRIES = "ft.retry.retries.total";
+
     private final Counter retries;
     private final Counter[] retried = new Counter[End.values().length];
     private final Counter[] notRetried = new Counter[End.values().length];
@@ -30,10 +33,10 @@ public final class RetryMeters {
 
     /** The meters of a method. */
     public RetryMeters(MeterSet set) {
-        retries = set.counter(Catalogue.RETRIES);
+        retries = set.counter(RETRIES);
         for (End each : End.values()) {
-            retried[each.ordinal()] = set.counter(Catalogue.RETRY_CALLS, "true", each.tag);
-            notRetried[each.ordinal()] = set.counter(Catalogue.RETRY_CALLS, "false", each.tag);
+            retried[each.ordinal()] = set.counter(CALLS, "true", each.tag);
+            notRetried[each.ordinal()] = set.counter(CALLS, "false", each.tag);
         }
     }
 

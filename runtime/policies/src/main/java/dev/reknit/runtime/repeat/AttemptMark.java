@@ -31,7 +31,10 @@ public final class AttemptMark {
     /** Restores the thread's previous mark. */
     public interface Binding extends AutoCloseable {
         /** Changes nothing. */
-        Binding NONE = () -> {};
+        Binding NONE = new Binding() {
+            @Override
+            public void close() {}
+        };
 
         @Override
         void close();

@@ -103,9 +103,12 @@ final class MarkStack {
         grow();
         AttemptMark spare = marks[top + 1];
         marks[++top] = mark;
-        return () -> {
-            truncate(before);
-            marks[before + 1] = spare;
+        return new AttemptMark.Binding() {
+            @Override
+            public void close() {
+                truncate(before);
+                marks[before + 1] = spare;
+            }
         };
     }
 

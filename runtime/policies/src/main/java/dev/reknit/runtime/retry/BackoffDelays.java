@@ -1,5 +1,6 @@
 package dev.reknit.runtime.retry;
 
+import dev.reknit.Backoff;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -26,11 +27,10 @@ record BackoffDelays(RetrySettings settings) {
     long grown(int retry) {
         long first = settings.delayNanos();
         long longest = settings.maxDelayNanos();
-        return switch (settings.backoff()) {
-            case FIXED -> first;
-            case EXPONENTIAL -> Math.min(longest, (long) (first * Math.pow(settings.factor(), retry - 1)));
-            case FIBONACCI -> fibonacci(retry, first, longest);
-        };
+        if (settings.backoff() == Backoff.EXPONENTIAL) {
+            return Math.min(longest, (long) (first * Math.pow(settings.factor(), retry - 1)));
+        }
+        return settings.backoff() == Backoff.FIBONACCI ? fibonacci(retry, first, longest) : first;
     }
 
     private static long fibonacci(int retry, long first, long longest) {

@@ -32,7 +32,7 @@ final class RetryPolicy implements Policy {
     private final BackoffDelays waits;
     private final FailureMatcher matcher;
     private final @Nullable ResultTest again;
-    private final BudgetShare budget;
+    private final @Nullable BudgetShare budget;
     private final String budgetName;
     private final Environment environment;
     private final RetryMeters meters;
@@ -49,12 +49,15 @@ final class RetryPolicy implements Policy {
         environment = context.environment();
         intercepted = context.method().isIntercepted();
         ofClass = !context.method().isOfMethod(Retry.class);
-        said = retry.hashCode();
+        said = ofClass ? retry.hashCode() : 0;
         exposesAttempt = retry.exposeAttempt();
-        settings = RetrySettings.of(retry, context.method().annotation(Step.class) != null);
+        settings = RetrySettings.of(
+                retry, context.method().mentions("Step") && context.method().annotation(Step.class) != null);
         budgetName = retry.budget();
-        budget = BudgetShare.of(
-                context, name(), budgetName, new BudgetNumbers(retry.budgetRatio(), retry.budgetFloor()));
+        budget = budgetName.isEmpty()
+                ? null
+                : BudgetShare.of(
+                        context, name(), budgetName, new BudgetNumbers(retry.budgetRatio(), retry.budgetFloor()));
         meters = new RetryMeters(context.meters());
         waits = new BackoffDelays(settings);
         matcher = new FailureMatcher(retry.retryOn(), retry.abortOn());
@@ -71,9 +74,7 @@ final class RetryPolicy implements Policy {
         if (exposesAttempt) {
             return new ExposingLayer.FirstAttempt(new RetryAdmission(this, environment.watch()));
         }
-        return timesCalls() || again != null || budget.isLimited()
-                ? new RetryAdmission(this, environment.watch())
-                : null;
+        return timesCalls() || again != null || budget != null ? new RetryAdmission(this, environment.watch()) : null;
     }
 
     @Override
@@ -103,18 +104,22 @@ final class RetryPolicy implements Policy {
 
     @Override
     public void activate() {
-        budget.activate();
+        if (budget != null) {
+            budget.activate();
+        }
     }
 
     /** Counts a call for the budget. */
     void called() {
-        budget.called();
+        if (budget != null) {
+            budget.called();
+        }
     }
 
     /** The name of the budget that has no retry left to give; null if there is none, or it has given one. */
     @Nullable
     String usedUp(Run run) {
-        return budget.withdraw(run.environment()) ? null : budgetName;
+        return budget == null || budget.withdraw(run.environment()) ? null : budgetName;
     }
 
     RetrySettings settings() {
@@ -151,7 +156,8 @@ final class RetryPolicy implements Policy {
         }
         return run.classification().matches(matcher, failure)
                 && run.verdict().repeat() != Repeat.NEVER
-                && !FailureMatcher.isCausedBy(failure, OutcomeUnknownException.class)
+                && !(FailureMatcher.isCausedByPolicy(failure)
+                        && FailureMatcher.isCausedBy(failure, OutcomeUnknownException.class))
                 && (intercepted || mayHelp(failure, InterruptedException.class))
                 && mayHelp(failure, RefusedCallException.class);
     }

@@ -16,11 +16,16 @@ public final class Daemons {
     public static Thread create(String name, Runnable task) {
         // Up to Java 23 a thread keeps the protection domains of all frames of its maker, and by them their class
         // loaders, for as long as it lives; within doPrivileged they are this class's alone.
-        return AccessController.doPrivileged((PrivilegedAction<Thread>) () -> {
+        return AccessController.doPrivileged(new Creation(name, task));
+    }
+
+    private record Creation(String name, Runnable task) implements PrivilegedAction<Thread> {
+        @Override
+        public Thread run() {
             Thread thread = new Thread(null, task, name, 0, false);
             thread.setDaemon(true);
             thread.setContextClassLoader(null);
             return thread;
-        });
+        }
     }
 }

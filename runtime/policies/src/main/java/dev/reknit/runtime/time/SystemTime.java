@@ -6,6 +6,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The machine's own time. One daemon thread waits for what is scheduled and hands it to a {@link WorkerPool}, so that
@@ -18,13 +19,7 @@ public final class SystemTime implements Clock, Scheduler {
     /** The only instance. */
     public static final SystemTime INSTANCE = new SystemTime();
 
-    private volatile IntConsumer exhausted = threads -> {};
-
-    private final WorkerPool workers = new WorkerPool(
-            "reknit-worker-",
-            Math.max(2, Runtime.getRuntime().availableProcessors()),
-            WorkerPool.most(),
-            threads -> exhausted.accept(threads));
+    private volatile @Nullable IntConsumer exhausted;
 
     /** Whether it will be looked whether there are enough threads. */
     private final AtomicBoolean relieving = new AtomicBoolean();
@@ -64,7 +59,7 @@ public final class SystemTime implements Clock, Scheduler {
     }
 
     private void run(Runnable task) {
-        if (!workers.execute(task) && relieving.compareAndSet(false, true)) {
+        if (!Workers.POOL.execute(task) && relieving.compareAndSet(false, true)) {
             relieveIn(WorkerPool.PATIENCE_NANOS);
         }
     }
@@ -75,10 +70,26 @@ public final class SystemTime implements Clock, Scheduler {
 
     private void relieve() {
         relieving.set(false);
-        long again = workers.relieve();
+        long again = Workers.POOL.relieve();
         if (again > 0 && relieving.compareAndSet(false, true)) {
             relieveIn(again);
         }
+    }
+
+    private void reportExhausted(int threads) {
+        IntConsumer listener = exhausted;
+        if (listener != null) {
+            listener.accept(threads);
+        }
+    }
+
+    /** Holds the pool, so that reading the clock does not create it. */
+    private static final class Workers {
+        static final WorkerPool POOL = new WorkerPool(
+                "reknit-worker-",
+                Math.max(2, Runtime.getRuntime().availableProcessors()),
+                WorkerPool.most(),
+                INSTANCE::reportExhausted);
     }
 
     /** Holds the timer thread, so that a program without delays has none. */

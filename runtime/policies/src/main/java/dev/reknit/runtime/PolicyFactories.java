@@ -1,0 +1,161 @@
+package dev.reknit.runtime;
+
+import dev.reknit.runtime.config.Policies;
+import dev.reknit.runtime.internal.IncompleteRuntimeException;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the {@link PolicyFactory} for each annotation. Reknit's own policies are listed by name, so that a policy's
+ * classes are loaded only when a method uses it. Thread-safe.
+ */
+final class PolicyFactories {
+    /** The factories of this module, relative to this package, by annotation name and outermost first. */
+    static final Map<String, String> BUILT_IN = new LinkedHashMap<>();
+
+    static {
+        BUILT_IN.put("LeaderOnly", "lock.LeaderOnlyFactory");
+        BUILT_IN.put("Fallback", "fallback.FallbackFactory");
+        BUILT_IN.put("Retry", "retry.RetryFactory");
+        BUILT_IN.put("CircuitBreaker", "circuitbreaker.CircuitBreakerFactory");
+        BUILT_IN.put("RateLimit", "ratelimit.RateLimitFactory");
+        BUILT_IN.put("Timeout", "timeout.TimeoutFactory");
+        BUILT_IN.put("Bulkhead", "bulkhead.BulkheadFactory");
+        BUILT_IN.put("Locked", "lock.LockedFactory");
+        BUILT_IN.put("Hedge", "hedge.HedgeFactory");
+        BUILT_IN.put("Redundant", "redundancy.RedundantFactory");
+    }
+
+    /** The policy of {@code reknit-backup}, which no service file lists. */
+    private static final String BACKED_UP = "BackedUp";
+
+    /** Whether a service file or a module declares a factory. */
+    private static final boolean ANY_DECLARED = isAnyDeclared();
+
+    /** Not set by the class initializer, whose failure would give its reason to the first caller only. */
+    private static volatile @Nullable List<PolicyFactory<?>> extensions;
+
+    private PolicyFactories() {}
+
+    private static boolean isAnyDeclared() {
+        try {
+            return ServiceLoader.load(PolicyFactory.class, PolicyFactories.class.getClassLoader())
+                    .iterator()
+                    .hasNext();
+        } catch (ServiceConfigurationError | LinkageError broken) {
+            return true; // The search in extensions() reports it.
+        }
+    }
+
+    /** Returns the factories of all policies that a method may have, outermost first. */
+    static List<PolicyFactory<?>> of(Guarded method) {
+        List<PolicyFactory<?>> found = new ArrayList<>();
+        for (Map.Entry<String, String> each : BUILT_IN.entrySet()) {
+            if (method.mentions(each.getKey())) {
+                found.add(Parts.own(PolicyFactory.class, each.getValue()));
+            }
+        }
+        if (ANY_DECLARED || method.mentions(BACKED_UP)) {
+            found.addAll(extensions());
+            found.sort(Comparator.comparing(PolicyFactory::position));
+        }
+        return found;
+    }
+
+    /** Returns the annotations of all policies. */
+    static List<Class<? extends Annotation>> annotations() {
+        List<Class<? extends Annotation>> annotations = new ArrayList<>();
+        for (String each : BUILT_IN.keySet()) {
+            annotations.add(annotation(each));
+        }
+        for (PolicyFactory<?> each : extensions()) {
+            annotations.add(each.annotation());
+        }
+        return annotations;
+    }
+
+    private static Class<? extends Annotation> annotation(String simpleName) {
+        String name = Declared.OURS + "." + simpleName;
+        try {
+            return Class.forName(name).asSubclass(Annotation.class);
+        } catch (ClassNotFoundException missing) {
+            throw IncompleteRuntimeException.missing(name, missing);
+        }
+    }
+
+    /** Returns the annotations that keys can name. */
+    static Policies configurable() {
+        List<Class<? extends Annotation>> all = annotations();
+        all.addAll(Policies.QUALIFIERS);
+        return Policies.of(all, PolicyFactories::placeOf);
+    }
+
+    private static Optional<Policies.On> placeOf(Method method, Class<? extends Annotation> annotation) {
+        Declared declared = Declared.of(method);
+        return declared.annotation(annotation) == null
+                ? Optional.empty()
+                : Optional.of(declared.isOfMethod(annotation) ? Policies.On.METHOD : Policies.On.CLASS);
+    }
+
+    /** Returns at least the names in {@link #configurable}, without loading Reknit's own annotations. */
+    static List<String> configurableNames() {
+        List<String> names = new ArrayList<>(BUILT_IN.keySet());
+        names.add(BACKED_UP);
+        names.addAll(Declared.QUALIFIERS);
+        if (ANY_DECLARED) {
+            for (PolicyFactory<?> each : extensions()) {
+                names.add(each.annotation().getSimpleName());
+            }
+        }
+        return names;
+    }
+
+    /** Returns the names of the policies that apply to a method, including {@code Workflow} and {@code Step}. */
+    static Set<String> namesOn(Method method) {
+        Declared declared = Declared.of(method);
+        List<String> own = new ArrayList<>(BUILT_IN.keySet());
+        own.addAll(List.of("Workflow", "Step"));
+        Set<String> names = new HashSet<>();
+        for (String each : own) {
+            if (declared.mentions(each) && declared.annotation(annotation(each)) != null) {
+                names.add(each);
+            }
+        }
+        if (ANY_DECLARED || declared.mentions(BACKED_UP)) {
+            for (PolicyFactory<?> each : extensions()) {
+                if (declared.annotation(each.annotation()) != null) {
+                    names.add(each.annotation().getSimpleName());
+                }
+            }
+        }
+        return names;
+    }
+
+    private static List<PolicyFactory<?>> extensions() {
+        List<PolicyFactory<?>> known = extensions;
+        return known != null ? known : loadExtensions();
+    }
+
+    private static synchronized List<PolicyFactory<?>> loadExtensions() {
+        List<PolicyFactory<?>> known = extensions;
+        if (known == null) {
+            known = new ArrayList<>();
+            for (PolicyFactory<?> each : Parts.of(PolicyFactory.class)) {
+                known.add(each);
+            }
+            extensions = known;
+        }
+        return known;
+    }
+}

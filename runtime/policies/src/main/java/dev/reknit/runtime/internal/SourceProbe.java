@@ -1,0 +1,110 @@
+package dev.reknit.runtime.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects whether an application may have settings, without loading the classes that read them. Those classes select
+ * properties and variables by the same tests, so they find no setting where this class finds none.
+ */
+public final class SourceProbe {
+    /** The name of the configuration file, in the working directory and on the class path. */
+    public static final String FILE = "reknit.properties";
+
+    /** The prefix of the keys of stores. */
+    public static final String STORE = "reknit.store.";
+
+    /** The prefix of the keys of the lock store. */
+    public static final String LOCKS = "reknit.locks.";
+
+    /** The prefix of the keys of databases. */
+    public static final String JDBC = "reknit.jdbc.";
+
+    /** MicroProfile's switch for all policies but {@code Fallback}. */
+    public static final String NON_FALLBACK = "MP_Fault_Tolerance_NonFallback_Enabled";
+
+    private SourceProbe() {}
+
+    /**
+     * Returns whether the working directory, the system properties or the environment variables may have a setting.
+     *
+     * @param policies the simple names of the annotations that can be configured
+     */
+    public static boolean processMayHaveSettings(Collection<String> policies) {
+        for (String each : System.getProperties().stringPropertyNames()) {
+            if (mayBeKey(each)) {
+                return true;
+            }
+        }
+        for (String each : System.getenv().keySet()) {
+            if (mayBeVariable(each, policies)) {
+                return true;
+            }
+        }
+        return workingFileMayExist();
+    }
+
+    /** Returns false only if the file in the working directory is certainly absent. A broken link counts as a file. */
+    public static boolean workingFileMayExist() {
+        try {
+            return !Files.notExists(Path.of(FILE).toAbsolutePath(), LinkOption.NOFOLLOW_LINKS);
+        } catch (SecurityException denied) {
+            return true;
+        }
+    }
+
+    /** Returns false only if neither a class loader nor its parents have the file. */
+    public static boolean classPathMayHaveFile(@Nullable ClassLoader loader) {
+        try {
+            for (ClassLoader each = loader; each != null; each = each.getParent()) {
+                if (each.getResources(FILE).hasMoreElements()) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException | RuntimeException unreadable) {
+            return true; // The configuration tries again, and reports the failure.
+        }
+    }
+
+    /** Returns whether the name of a system property has the form of a key. */
+    public static boolean mayBeKey(String name) {
+        return name.indexOf('/') >= 0 || name.equals(NON_FALLBACK) || isStorageKey(name);
+    }
+
+    /** Returns whether a key configures a store, the lock store or a database. */
+    public static boolean isStorageKey(String key) {
+        return key.startsWith(STORE) || key.startsWith(LOCKS) || key.startsWith(JDBC);
+    }
+
+    /** Returns whether an environment variable may stand for a key. */
+    public static boolean mayBeVariable(String name, Collection<String> policies) {
+        String upper = variableName(name).toUpperCase(Locale.ROOT);
+        String delimited = "_" + upper;
+        for (String each : policies) {
+            if (delimited.contains("_" + each.toUpperCase(Locale.ROOT) + "_")) {
+                return true;
+            }
+        }
+        return upper.endsWith("_ENABLED")
+                || upper.endsWith("_ORDER")
+                || upper.endsWith("_CONFIGURATION")
+                || upper.startsWith("REKNIT_");
+    }
+
+    /** Replaces each character of a key that is not an ASCII letter or digit with an underscore. */
+    public static String variableName(String key) {
+        char[] name = key.toCharArray();
+        for (int i = 0; i < name.length; i++) {
+            if (name[i] >= 128 || !Character.isLetterOrDigit(name[i])) {
+                name[i] = '_';
+            }
+        }
+        return new String(name);
+    }
+}
