@@ -6,30 +6,30 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives a {@link Run} whose caller waits, on the caller's thread: waits where the layers say so, and returns whenever
- * the woven method is to run its body, so that stack traces have no machinery in them.
+ * Drives a blocking {@link Run} on the caller's thread. It waits where the layers demand it, and returns whenever the
+ * woven method is to run its body, so that stack traces contain no frames of the runtime.
  */
 final class CallDriver {
     private CallDriver() {}
 
     /**
-     * Goes on after the first attempt returned.
+     * Continues after the first attempt has returned.
      *
-     * @return the run: over, or wanting another attempt
-     * @throws Throwable what the caller is to see
+     * @return the run, which is over or needs another attempt
+     * @throws Throwable the final failure of the call
      */
     static Run returned(Run run, @Nullable Object result) throws Throwable {
         run.memory().recall(null);
         return drive(run, run.layers().firstReturned(result));
     }
 
-    /** Goes on after the first attempt threw, or was not made. As {@link #returned}. */
+    /** Continues after the first attempt threw or was not made; see {@link #returned}. */
     static Run failed(Run run, Throwable failure) throws Throwable {
         run.memory().recall(failure);
         return run.isOver() ? run : drive(run, run.layers().firstFailed(failure));
     }
 
-    /** Goes on after another attempt, the outcome of which the run has. As {@link #returned}. */
+    /** Continues after a later attempt, whose outcome the run already has; see {@link #returned}. */
     static Run ended(Run run) throws Throwable {
         run.attemptEnds();
         return drive(run, run.layers().ended());
@@ -87,7 +87,7 @@ final class CallDriver {
         return run.layers().proceed();
     }
 
-    /** A layer gives a stage only to asynchronous methods; if one does not keep to that, the caller waits. */
+    /** Layers should return a stage only for asynchronous methods. If one does so here, the caller waits for it. */
     private static Step admission(LayerChain layers) {
         CompletableFuture<?> admission = layers.admission().toCompletableFuture();
         try {

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers of calls, by which events of one call are known. Most calls have no event and get none. Where an event is told
- * by a {@link Run}, that has the number; here is what other events of the same thread go by.
+ * Assigns the numbers that correlate the events of one call. Most calls have no event and get no number. A {@link Run}
+ * holds its own; this class finds the number for other events on the same thread.
  */
 final class CallNumbers {
     private static final AtomicLong LATEST = new AtomicLong();
@@ -16,13 +16,13 @@ final class CallNumbers {
 
     private CallNumbers() {}
 
-    /** A call that has a number, while this thread makes another attempt of it. */
+    /** A numbered call of which this thread is making another attempt. */
     private record Running(Run run, @Nullable Running outer) {}
 
-    /** A first attempt that had an event before there was a run, which will begin with this failure. */
+    /** A first attempt that published an event before its run existed. The run will begin with this failure. */
     private record Rejected(WeakReference<Throwable> failure, long number) {}
 
-    /** For a run; the same as for events that were told before it. */
+    /** Returns a number for a run: that of its earlier events if there are any, and otherwise a new one. */
     static long ofRun(@Nullable Throwable failure) {
         Rejected before = REJECTED.get();
         if (before == null) {
@@ -32,7 +32,7 @@ final class CallNumbers {
         return failure != null && before.failure.refersTo(failure) ? before.number : LATEST.incrementAndGet();
     }
 
-    /** For an event that no run tells; 0 if no call is known. */
+    /** Returns the number for an event that no run publishes; 0 if its call is unknown. */
     static long ofEvent(Event event, @Nullable Throwable failure) {
         Running running = RUNNING.get();
         boolean isOfRunning = running != null
@@ -53,7 +53,7 @@ final class CallNumbers {
         return number;
     }
 
-    /** This thread makes another attempt of a call that has a number. */
+    /** Records that this thread makes another attempt of a numbered call. */
     static void enter(Run run) {
         Running outer = RUNNING.get();
         if (outer == null || outer.run != run) {
@@ -61,7 +61,7 @@ final class CallNumbers {
         }
     }
 
-    /** A call that has a number is over. */
+    /** Records that a numbered call has ended. */
     static void leave(Run run) {
         Running running = RUNNING.get();
         if (running == null || running.run != run) {

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Gives a class that was woven after it was loaded what other woven classes hold in fields: the
- * constant of a call site. All call sites of a method have the same one, and so has a {@link MethodGuard} of it.
+ * Links the {@code invokedynamic} sites of a class that was woven after loading, and so has no fields for its gates.
+ * All sites of a method share one constant, also with a {@link MethodGuard} of it.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -25,13 +25,13 @@ public final class CallSites {
     private CallSites() {}
 
     /**
-     * The guard of a method; called by the JVM when a call site first runs.
+     * The bootstrap method for a gate.
      *
-     * @param caller the woven class and its rights
+     * @param caller the woven class, with its access rights
      * @param method the method's name
-     * @param type of the call site; its result is a {@link Gate}
+     * @param type the type of the call site, whose result is a {@link Gate}
      * @param descriptor the method's descriptor
-     * @param quiet not 0 if a call that succeeds at once concerns no policy
+     * @param quiet not 0 if no policy needs to see a call that succeeds at once
      */
     public static CallSite gate(
             MethodHandles.Lookup caller, String method, MethodType type, String descriptor, int quiet) {
@@ -39,25 +39,25 @@ public final class CallSites {
                 caller, type, method + descriptor, () -> Gate.withoutSlots(caller, method, descriptor, quiet != 0));
     }
 
-    /** The guard of a method whose class has neither a field nor a call site for it. */
+    /** Returns the gate of a method whose class has neither a field nor a call site for it. */
     static Gate sharedGate(MethodHandles.Lookup owner, String method, String descriptor) {
         GuardTarget target = new GuardTarget.Named(owner, method, descriptor);
         return (Gate) constant(owner.lookupClass(), Gate.class, method + descriptor, () -> Gate.of(target, Way.SLOTS));
     }
 
-    /** Whether a method of a name in a class that has no fields for its gates has run. */
+    /** Returns whether this class has created a gate for a method with a name. */
     static boolean hasGate(Class<?> owner, String method) {
         String prefix = Gate.class.getName() + ' ' + method + '(';
         return CONSTANTS.get(owner).keySet().stream().anyMatch(each -> each.startsWith(prefix));
     }
 
     /**
-     * A call site that always gives the same object.
+     * Returns a call site with a constant result.
      *
      * @param caller the class that has the call site
-     * @param type of the call site; its result is the object's class
-     * @param key tells the object from others of its class in the same caller
-     * @param factory makes it for the first call site that asks
+     * @param type the type of the call site, whose result is the constant's class
+     * @param key distinguishes the constant from others of its class in the same caller
+     * @param factory creates the constant for the first call site
      */
     public static CallSite constant(
             MethodHandles.Lookup caller, MethodType type, String key, Supplier<Object> factory) {

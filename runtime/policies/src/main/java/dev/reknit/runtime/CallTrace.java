@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
-/** The spans of one {@link Run}. Used by one thread at a time, as that is. */
+/** The spans of one {@link Run}. Used by one thread at a time. */
 final class CallTrace {
     private static final String FUNCTION = "code.function.name";
 
@@ -22,7 +22,7 @@ final class CallTrace {
     /** The latest attempt, while it has no span: a policy may still reject what it returned. */
     private @Nullable Ended pending;
 
-    /** Who wants which spans. */
+    /** A tracing adapter, and the calls for which it wants spans. */
     record Subscription(Tracing tracing, Spans spans) {}
 
     private record Ended(
@@ -39,7 +39,7 @@ final class CallTrace {
         this.beganNanos = environment.clock().nanoTime();
     }
 
-    /** That of a call which begins now, on this thread; null if nobody wants one. */
+    /** Starts the trace of a call on the caller's thread; returns null if tracing is off or fails. */
     static @Nullable CallTrace begin(Environment environment, Site site) {
         Subscription wanted = environment.tracing();
         if (wanted == null) {
@@ -62,7 +62,7 @@ final class CallTrace {
         pending = new Ended(++attempts, sinceNanos, environment.clock().nanoTime(), failure);
     }
 
-    /** The caller has its outcome. */
+    /** Writes the spans of a finished call. */
     void ended(@Nullable Throwable failure, boolean fallback) {
         if (failure != null) {
             end(attempts == 0 ? "rejected" : "gaveUp", failure);
@@ -75,7 +75,7 @@ final class CallTrace {
         }
     }
 
-    /** The caller wants no outcome any more. */
+    /** Writes the spans of a call that the caller has cancelled. */
     void cancelled() {
         if (call != null || (pending != null && isFault(pending.failure())) || wanted.spans() == Spans.ALL) {
             end("cancelled", null);

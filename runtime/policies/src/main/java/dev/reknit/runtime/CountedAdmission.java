@@ -5,18 +5,18 @@ import dev.reknit.runtime.metrics.SuccessCount;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outermost admission of a plan while successes are counted: it is left last, and only by calls that concern no policy
- * any more, so it counts those for all policies. Of a plan that measures durations it sends some calls round, which are
- * timed.
+ * Wraps the outermost admission while successes are counted. A call leaves it last, and only if no policy needed its
+ * layer, so one increment counts for all policies. If the plan measures durations, it sends a sample of calls on the
+ * detour to be timed.
  *
- * @param admission of the outermost policy that has one
- * @param sampling null if the plan measures nothing
+ * @param admission that of the outermost policy that has one
+ * @param sampling null if the plan measures no durations
  */
 record CountedAdmission(
         Admission admission,
         SuccessCount successes,
         @Nullable Sampling sampling) implements Admission {
-    /** Stands for {@link #QUIET}, of which woven code does not tell when the call leaves. */
+    /** Replaces {@link #QUIET}, for which woven code would not call {@link #leave}. */
     static final long COUNTED = Long.MIN_VALUE + 2;
 
     @Override

@@ -22,12 +22,12 @@ public final class Deadline {
     /** No deadline. */
     public static final Deadline NONE = new Deadline(null, 0);
 
-    /** How many threads have a deadline bound to them; while none has, nobody looks for one. */
+    /** The number of bound deadlines in all threads. While it is 0, the thread local is skipped. */
     private static final AtomicInteger BINDINGS = new AtomicInteger();
 
     private static final ThreadLocal<@Nullable Deadline> BOUND = new ThreadLocal<>();
 
-    /** Whose clock it is measured by; null for no deadline. */
+    /** Supplies the clock; null for no deadline. */
     private final @Nullable Environment environment;
 
     private final long atNanos;
@@ -64,7 +64,7 @@ public final class Deadline {
         if (remainingNanos(environment) == Watch.NEVER) {
             return NONE;
         }
-        long now = environment.clock().nanoTime(); // First, so that a pause of this thread does not put it off.
+        long now = environment.clock().nanoTime(); // Read first, so that a pause cannot delay the deadline.
         return new Deadline(environment, now + Math.min(remainingNanos(environment), Watch.LONGEST));
     }
 
@@ -76,7 +76,7 @@ public final class Deadline {
     }
 
     /**
-     * That of a call which this thread is within, by its ticket of the environment's {@link Watch}.
+     * Returns the deadline of a call that this thread is in, given its ticket from the environment's {@link Watch}.
      *
      * @hidden Internal; not part of the API.
      */

@@ -16,17 +16,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which annotations hold for a method. In a class that Reknit's weaver has woven, that is what it wrote down ({@link Guards}),
- * or, if it was woven before that was done, what stands on the method and its class. Elsewhere they are looked for as the weaver does:
+ * Finds the annotations that apply to a method. For a woven class, the weaver has recorded them ({@link Guards}); for
+ * one woven by a release without that record, they are those on the method and its class. For any other class, the
+ * search follows the weaver's order:
  *
  * <ol>
- *   <li>on the method;
- *   <li>unless it is private or static, on its class and then on each superclass: there first on the abstract method that it
- *       implements, then on the class;
- *   <li>on the interfaces of all these, nearest first: first on the method that it implements, then on the interface.
+ *   <li>the method;
+ *   <li>unless it is private or static, its class and then each superclass, where an abstract method that it implements
+ *       comes before the class;
+ *   <li>the interfaces of all these, nearest first, where the implemented method comes before the interface.
  * </ol>
  *
- * <p>In each place an annotation may be {@linkplain MetaAnnotations carried} by another. Immutable.
+ * <p>In each place, an annotation may be {@linkplain MetaAnnotations carried} by another. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -43,7 +44,7 @@ public final class Declared {
     /** The type where the search begins: the method's own, or an interface that inherits it. */
     private final Class<?> owner;
 
-    /** The method that holds the code, if the weaver wrote there what holds. */
+    /** The method that holds the original body; null if the method is not woven. */
     private final @Nullable Method code;
 
     private final @Nullable Guards guards;
@@ -61,12 +62,12 @@ public final class Declared {
         this.guards = guards;
     }
 
-    /** What holds for a method. */
+    /** Returns the annotations of a method. */
     public static Declared of(Method method) {
         return of(method, method.getDeclaringClass());
     }
 
-    /** What holds for a method as a member of a type that declares it, or of an interface that inherits it. */
+    /** Returns the annotations of a method as a member of its declaring type, or of an interface that inherits it. */
     public static Declared of(Method method, Class<?> owner) {
         Method code = method.isAnnotationPresent(Guards.class) ? method : code(method);
         Guards guards = code == null ? null : code.getAnnotation(Guards.class);
@@ -92,26 +93,26 @@ public final class Declared {
         return List.of(Supertypes.parameters(method, subclass));
     }
 
-    /** Whether the method should have a policy about attempts, be it woven or not. */
+    /** Returns whether the method has a body and a call policy, whether or not it is woven. */
     public boolean isGuarded() {
         return !method.isSynthetic()
                 && (method.getModifiers() & (Modifier.ABSTRACT | Modifier.NATIVE)) == 0
                 && hasPolicies();
     }
 
-    /** Whether a policy about attempts holds for the method, which may be abstract. */
+    /** Returns whether a call policy applies to the method, which may be abstract. */
     public boolean hasPolicies() {
         return !PolicyFactories.namesOn(method).isEmpty()
                 || (owner != method.getDeclaringClass()
                         && PolicyFactories.annotations().stream().anyMatch(each -> annotation(each) != null));
     }
 
-    /** The names of the policies about attempts that the weaver has put around the method; empty if it has written none down. */
+    /** Returns the names of the call policies that the weaver has recorded; empty if there is no record. */
     List<String> woven() {
         return guards == null ? List.of() : List.of(guards.value());
     }
 
-    /** Whether the annotation of a type is for the method alone, and not for all of a class or an interface. */
+    /** Returns whether an annotation applies to this method alone, rather than to a whole class or interface. */
     public boolean isOfMethod(Class<? extends Annotation> type) {
         if (addsNoPolicy(type)) {
             return place(type) instanceof Method;
@@ -139,7 +140,7 @@ public final class Declared {
         return names.contains(simpleName);
     }
 
-    /** The annotation of a type that holds for the method; null if there is none. */
+    /** Returns the annotation of a type that applies to the method; null if there is none. */
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
         if (addsNoPolicy(type)) {
             // A class also passes it to private and static methods.
@@ -195,14 +196,14 @@ public final class Declared {
         return names;
     }
 
-    /** What counted when a class was woven in which nothing is written down. */
+    /** Returns the class's annotation, as releases without {@link Guards} applied it. */
     private <A extends Annotation> @Nullable A ofClass(Class<A> type) {
         return isMeantByClass() && !ownName(type).equals("Redundant")
                 ? method.getDeclaringClass().getAnnotation(type)
                 : null;
     }
 
-    /** Of those only the ones that others carry are written down. */
+    /** The weaver records a state policy only if another annotation carries it. */
     private static boolean isAboutState(Class<?> type) {
         return STATE_POLICIES.contains(ownName(type));
     }
@@ -221,11 +222,11 @@ public final class Declared {
             return null;
         }
         AnnotatedElement found = firstWith(type, classPlaces());
-        // State is that of objects, and an interface has none.
+        // State belongs to objects, so interfaces cannot declare state policies.
         return found != null || isAboutState(type) || isOfObject() ? found : firstWith(type, interfacePlaces());
     }
 
-    /** Whether it is one of the methods that every object has, which no interface means. */
+    /** Returns whether the method is one of {@link Object}'s, to which an interface's annotations do not apply. */
     private boolean isOfObject() {
         return switch (method.getName()) {
             case "hashCode", "toString" -> method.getParameterCount() == 0;
@@ -237,7 +238,7 @@ public final class Declared {
     private static @Nullable AnnotatedElement firstWith(
             Class<? extends Annotation> type, List<AnnotatedElement> places) {
         for (AnnotatedElement each : places) {
-            // Redundant on a class is about its objects.
+            // On a class, @Redundant declares replicas and does not apply to methods.
             if ((!ownName(type).equals("Redundant") || each instanceof Method)
                     && MetaAnnotations.bearer(each, type) != null) {
                 return each;
@@ -281,7 +282,7 @@ public final class Declared {
         }
     }
 
-    /** Whether an annotation on the class is for this method, too. */
+    /** Returns whether an annotation on the class applies to this method. */
     private boolean isMeantByClass() {
         int modifiers = method.getModifiers();
         return !Modifier.isStatic(modifiers) && !Modifier.isPrivate(modifiers) && !method.isSynthetic();

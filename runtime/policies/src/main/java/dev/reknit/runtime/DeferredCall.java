@@ -7,14 +7,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A guarded call that is made when the work of its result is asked for. */
+/** A guarded call that is executed only when the work of its result is requested, such as by a subscription. */
 record DeferredCall(
         Way way,
         DeferredResult<?> kind,
         @Nullable Object self,
         @Nullable Object[] arguments,
         @Nullable Attempt body) implements DeferredResult.Call<Object> {
-    /** What the caller gets, as a run that is over. */
+    /** Returns a finished run whose value is the deferred result for the caller. */
     static Run answered(Way way, @Nullable Object self, @Nullable Object[] arguments, @Nullable Attempt body) {
         DeferredResult<?> kind = way.deferred();
         if (kind == null) {
@@ -44,7 +44,7 @@ record DeferredCall(
         }
     }
 
-    @SuppressWarnings("unchecked") // the service is one for the type that the method declares
+    @SuppressWarnings("unchecked") // The adapter was selected by the declared result type.
     private <T> T defer(DeferredResult<T> of) {
         return of.defer((DeferredResult.Call<T>) this);
     }

@@ -10,14 +10,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what is known of results that do their work later. Safe for use by several threads. */
+/** Finds the {@link DeferredResult} adapter for a method's result type. Thread-safe. */
 final class DeferredResults {
-    /** By class loader of the guarded classes. What was found may refer to the class loader, so nothing here holds it. */
+    /** By the class loader of the guarded classes. The values are weak too, because they may refer to that loader. */
     private static final Map<ClassLoader, WeakReference<List<DeferredResult<?>>>> KNOWN = new WeakHashMap<>();
 
     private DeferredResults() {}
 
-    /** What there is for the result of a method; null if its work is done when it returns, or nobody knows more. */
+    /** Returns the adapter for a method; null if its result needs none, or none is registered. */
     static @Nullable DeferredResult<?> of(Method method) {
         if (isSuspend(method)) {
             return SuspendFunction.of(method);
@@ -45,7 +45,7 @@ final class DeferredResults {
                 && method.getParameterTypes()[last].getName().equals(SuspendFunction.CONTINUATION);
     }
 
-    /** Types of the platform that hold what they have. */
+    /** Returns whether a JDK type is known to have no deferred work, such as a collection. */
     private static boolean isPlain(String name) {
         return name.startsWith("java.") && name.indexOf('.', "java.util.".length()) < 0;
     }

@@ -3,7 +3,10 @@ package dev.reknit.runtime;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The stage of a guarded call, or one that was made from it by {@code thenApply} and the like. It knows of which call, and keeps nothing of that. */
+/**
+ * The stage of a guarded call, or one derived from it by {@code thenApply} and the like. It carries a token that
+ * identifies the call without retaining it.
+ */
 class DependentStage<T> extends CompletableFuture<T> {
     private final Object origin;
 
@@ -11,7 +14,7 @@ class DependentStage<T> extends CompletableFuture<T> {
         this.origin = origin;
     }
 
-    /** What stands for the call that a stage comes from; null if it comes from none. */
+    /** Returns the token of the call that a stage comes from; null for any other object. */
     static @Nullable Object origin(@Nullable Object stage) {
         return stage instanceof DependentStage<?> dependent ? dependent.origin : null;
     }

@@ -16,10 +16,10 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
     private final CapturedContext carried;
     private final CapturedContext.Task body;
 
-    /** Where it runs; null before and after. */
+    /** The thread that is running it; null before and after. */
     private @Nullable Thread thread;
 
-    /** Whether nobody waits for it any longer. */
+    /** Whether it was abandoned. */
     private boolean stopped;
 
     /** Set by whoever comes first: the thread that runs it, or {@link #withdraw}. */
@@ -145,11 +145,11 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
             failure = thrown;
         }
         synchronized (this) {
-            // From here on an interrupt would meet what this thread does next.
+            // A later interrupt would hit the next task of this thread.
             thread = null;
             boolean ignored = Thread.interrupted();
         }
-        uncount(); // whoever sees it complete must not find it here any more
+        uncount(); // Before completion, so that a waiter never sees it counted.
         if (failure == null) {
             complete(value);
         } else {

@@ -3,9 +3,9 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.metrics.Sampling;
 
 /**
- * Sends a call round the short way in: thrown by an {@link Admission}, caught by woven code, never seen by an
- * application. The call then goes through the {@link Layer}s before its first attempt, too. That is the way of calls that
- * are timed.
+ * A control-flow exception that takes a call off the fast path. An {@link Admission} throws it and woven code catches
+ * it; applications never see it. The call then passes the {@link Layer}s even before its first attempt, as timed calls
+ * must.
  *
  * @hidden Internal; not part of the API.
  */
@@ -15,7 +15,7 @@ public final class Detour extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
-    /** By the logarithm of how many calls are passed over for each. */
+    /** Indexed by the binary logarithm of the sampling weight. */
     private static final Detour[] TIMED = new Detour[Integer.numberOfTrailingZeros(Sampling.MOST_CALLS) + 1];
 
     static {
@@ -24,7 +24,7 @@ public final class Detour extends RuntimeException {
         }
     }
 
-    /** How many calls the durations of this one stand for; 0 if they are not measured. */
+    /** The sampling weight of the call's durations; 0 if it is not timed. */
     final int timedFor;
 
     private Detour(int timedFor) {
@@ -33,9 +33,9 @@ public final class Detour extends RuntimeException {
     }
 
     /**
-     * For a call that is timed.
+     * Returns the detour for a timed call.
      *
-     * @param calls how many its durations stand for; a power of two
+     * @param calls its sampling weight; a power of two
      */
     static Detour timed(int calls) {
         return TIMED[Integer.numberOfTrailingZeros(calls)];

@@ -45,12 +45,12 @@ public final class Environment {
     private static final Environment SYSTEM =
             new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null, null, true);
 
-    /** How many threads have an environment of their own; while none has, nobody looks for one. */
+    /** The number of bindings in all threads. While it is 0, {@link #current} skips the thread local. */
     private static final AtomicInteger BOUND = new AtomicInteger();
 
     private static final ThreadLocal<@Nullable Environment> OWN = new InheritableThreadLocal<>();
 
-    /** What threads have to which none is bound; null for the system's. */
+    /** The environment of threads without a binding; null for the system environment. */
     private static final AtomicReference<@Nullable Environment> STAND_IN = new AtomicReference<>();
 
     private final Clock clock;
@@ -69,7 +69,7 @@ public final class Environment {
     private final Callbacks callbacks = new Callbacks();
     private final Metrics metrics = new Metrics(callbacks, callbacks);
 
-    /** The ways of methods here; those of the system's environment are with the gates themselves. */
+    /** The ways in this environment. The gates themselves hold those of the system environment. */
     private final Map<Gate, WayCache> ways = new ConcurrentHashMap<>();
 
     private final List<PlanListener> planListeners = new CopyOnWriteArrayList<>();
@@ -85,16 +85,16 @@ public final class Environment {
 
     private volatile boolean followed;
 
-    /** Who wants spans, in the order in which they asked; guarded by this. */
+    /** The registrations of {@link #trace}, oldest first. Guarded by this. */
     private final List<CallTrace.Subscription> tracings = new ArrayList<>();
 
     private volatile CallTrace.@Nullable Subscription tracing;
     private volatile @Nullable FaultInjection faults;
 
-    /** One for the program, whatever its threads are bound to. */
+    /** Shared by all environments. */
     private static volatile @Nullable InstanceSource instances;
 
-    /** Made when it is first asked for: most programs have no use for one. */
+    /** Created on first use. */
     private volatile @Nullable Watch watch;
 
     /**
@@ -172,7 +172,7 @@ public final class Environment {
             return SYSTEM;
         }
         Environment own = OWN.get();
-        // A pool's thread keeps what it inherited when it was created, long after that was unbound.
+        // A pooled thread keeps the environment that it inherited, long after that was unbound.
         if (own != null && own.bindings.get() > 0) {
             return own;
         }
@@ -203,9 +203,9 @@ public final class Environment {
     }
 
     /**
-     * Binds this environment to the thread, and to all that have none, until the result is closed: for the test of a server,
-     * whose threads are older than the test. {@linkplain #part Parts} stay the system's, since that has the stores and
-     * locks open.
+     * Binds this environment to the thread, and to all threads without a binding, until the result is closed. It serves
+     * tests of servers, whose threads are older than the test. {@linkplain #part Parts} remain those of the system
+     * environment, which has the stores and locks open.
      *
      * @throws IllegalStateException if another environment stands in
      * @hidden Internal; not part of the API.
@@ -239,7 +239,7 @@ public final class Environment {
     }
 
     /**
-     * The watch over calls that are to end by some time.
+     * Returns the watch that tracks the deadlines of calls.
      *
      * @hidden Internal; not part of the API.
      */
@@ -249,7 +249,7 @@ public final class Environment {
     }
 
     /**
-     * How many attempts run, or are about to, on threads of the runtime's own; abandoned ones among them.
+     * Returns the number of attempts that are running or queued on the runtime's threads, including abandoned ones.
      *
      * @hidden Internal; not part of the API.
      */
@@ -257,12 +257,12 @@ public final class Environment {
         return strayAttempts.get();
     }
 
-    /** What {@link DetachedAttempt} counts in. */
+    /** Returns the counter behind {@link #attemptsOnOwnThreads}, which {@link DetachedAttempt} updates. */
     AtomicInteger strayAttempts() {
         return strayAttempts;
     }
 
-    /** As {@link Watch#nearestNanos}, without making one to find that it watches over nothing. */
+    /** Returns {@link Watch#nearestNanos}, without creating the watch. */
     long nearestNanos() {
         Watch known = watch;
         return known == null ? Watch.NEVER : known.nearestNanos();
@@ -297,9 +297,9 @@ public final class Environment {
     }
 
     /**
-     * What a part of the runtime keeps for this environment.
+     * Returns this environment's instance of a runtime component, such as the registry of stores.
      *
-     * @param make makes it when it is first asked for; must not ask for another part
+     * @param make creates it on first use; must not request another part
      * @hidden Internal; not part of the API.
      */
     public <T> T part(Class<T> type, Function<Environment, T> make) {
@@ -371,7 +371,7 @@ public final class Environment {
     }
 
     /**
-     * As {@link #part}, but null if it was not asked for yet.
+     * Returns a {@linkplain #part part} if it exists, and otherwise null.
      *
      * @hidden Internal; not part of the API.
      */
@@ -390,7 +390,7 @@ public final class Environment {
         }
     }
 
-    /** Whether somebody wants to know when each attempt begins and ends. */
+    /** Returns whether a listener or tracer needs the start and end of each attempt. */
     boolean isFollowed() {
         return followed;
     }
@@ -423,7 +423,7 @@ public final class Environment {
     }
 
     /**
-     * Adds a listener to plans. Those that are in effect are {@link States#methods}.
+     * Adds a listener for plans that take effect. {@link States#methods} lists the existing ones.
      *
      * @hidden Internal; not part of the API.
      */
@@ -431,7 +431,7 @@ public final class Environment {
         planListeners.add(listener);
     }
 
-    /** A plan has taken effect. */
+    /** Announces that a plan has taken effect. */
     void planned(MethodStatus method, Plan plan) {
         method.guardedBy(plan);
         metrics.show(method.meters());
@@ -448,9 +448,9 @@ public final class Environment {
     }
 
     /**
-     * Something has come that can be looked at, and has no plan.
+     * Announces new state that can be monitored and has no plan, such as a store.
      *
-     * @param owner a class of the program that it belongs to
+     * @param owner the application class that it belongs to
      * @hidden Internal; not part of the API.
      */
     public void shown(Class<?> owner) {
@@ -461,7 +461,7 @@ public final class Environment {
     }
 
     /**
-     * Has something done whenever there is more to look at that has no plan.
+     * Runs a task whenever such state is {@linkplain #shown announced} or state is discarded.
      *
      * @hidden Internal; not part of the API.
      */
@@ -487,8 +487,8 @@ public final class Environment {
     }
 
     /**
-     * Makes new plans for the methods that have been called here. Calls that are going on keep the plan they began with.
-     * Where a plan cannot be made, which is told as an event, the method keeps the one it has.
+     * Rebuilds the plans of all methods that have been called in this environment. Running calls keep their plans. If a
+     * plan is invalid, that is reported as an event, and the method keeps its current one.
      *
      * @hidden Internal; not part of the API.
      */
@@ -506,7 +506,7 @@ public final class Environment {
     }
 
     /**
-     * Puts faults into attempts from now on, in place of those before; calls that are going on have none.
+     * Replaces the faults that are injected into attempts. Running calls are not affected.
      *
      * @hidden Internal; not part of the API.
      */
@@ -524,7 +524,7 @@ public final class Environment {
     }
 
     /**
-     * Where they are looked for.
+     * Returns the source that was {@linkplain #instancesFrom registered}, or one that finds nothing.
      *
      * @hidden Internal; not part of the API.
      */
@@ -631,9 +631,9 @@ public final class Environment {
     }
 
     /**
-     * Tells the listeners.
+     * Notifies the listeners.
      *
-     * @param run which tells of it; null if another does
+     * @param run the call that publishes the event; null if there is none
      */
     void publish(Event event, @Nullable Throwable failure, @Nullable Run run) {
         if (event instanceof ExtensionEvent) {

@@ -3,7 +3,7 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.metrics.EventCount;
 import dev.reknit.runtime.metrics.Metrics;
 
-/** The counts of the events of extensions in an environment, by their records. */
+/** The counters of an environment for extension events, by record type. */
 final class EventCounts extends PerClass<EventCount> {
     private final Metrics metrics;
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Which failures a policy is for: those of one list, unless they are of another. Immutable.
+ * Selects the failures that a policy handles, by a list of included and a list of excluded types. Immutable.
  *
  * @hidden Internal; not part of the API.
  */
@@ -18,8 +18,8 @@ public final class FailureMatcher {
     /**
      * Creates a matcher.
      *
-     * @param on what matches, with subclasses
-     * @param except what does not, with subclasses; wins
+     * @param on the included types, with their subclasses
+     * @param except the excluded types, with their subclasses; they take precedence
      */
     public FailureMatcher(Class<? extends Throwable>[] on, Class<? extends Throwable>[] except) {
         this.on = List.of(on);
@@ -68,7 +68,7 @@ public final class FailureMatcher {
     /** Returns whether a failure, or one of its causes, passes a test. */
     public static boolean hasCause(Throwable failure, Predicate<Throwable> test) {
         Throwable cause = failure;
-        for (int i = 0; cause != null && i < LONGEST_CHAIN; i++) { // causes may go round in a circle
+        for (int i = 0; cause != null && i < LONGEST_CHAIN; i++) { // Causes may form a cycle.
             if (test.test(cause)) {
                 return true;
             }
@@ -77,7 +77,7 @@ public final class FailureMatcher {
         return false;
     }
 
-    /** Whether the first list has this very class. */
+    /** Returns whether exactly this class is among the included types. */
     public boolean lists(Class<? extends Throwable> type) {
         return on.contains(type);
     }

@@ -11,7 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Methods that answer for another. They take its parameters, optionally followed by the failure, or only the failure.
+ * Resolves fallback methods. They take the guarded method's parameters, optionally followed by the failure, or only the
+ * failure.
  */
 final class FallbackMethods {
     private final GuardedMethod guarded;
@@ -75,7 +76,7 @@ final class FallbackMethods {
                 && (Modifier.isStatic(fallback.getModifiers()) || !Modifier.isStatic(method.getModifiers()));
     }
 
-    /** Puts an answer before the first that takes a supertype. */
+    /** Inserts a fallback before the first that takes a supertype of its failure. */
     private static void insert(Answer answer, List<Answer> into) {
         int at = 0;
         while (at < into.size() && !into.get(at).failure().isAssignableFrom(answer.failure())) {

@@ -8,57 +8,56 @@ import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
- * Which gates let calls pass without looking for the environment and the class they are made in. A gate keeps what it
- * found in plain fields; whenever that may cease to hold, it is told here to forget it. While any thread has an
- * environment of its own no gate may keep anything.
+ * Controls when gates may skip the lookup of the environment and of the receiver's way. A gate caches the result in
+ * plain fields, and this class clears them whenever it may have become wrong. While any thread is bound to an
+ * environment, no gate caches anything.
  */
 final class FastPaths {
     private static final Set<Gate> GATES = Collections.newSetFromMap(new WeakHashMap<>());
     private static int closed;
 
-    /** Whether calls are counted that no policy has anything to do about, so that none may go by unseen. */
+    /** Whether successful calls are counted, so that no gate may be quiet. */
     private static boolean counting;
 
     private FastPaths() {}
 
-    /** Takes a new gate in. */
     static synchronized Gate register(Gate gate) {
         GATES.add(gate);
         return gate;
     }
 
-    /** Lets a gate whose policies are not concerned by success, as nothing is configured for them, say so at once. */
+    /** Lets a gate without settings become quiet, unless an environment is bound or calls are counted. */
     static synchronized void open(Gate gate) {
         if (closed == 0 && !counting) {
             gate.open();
         }
     }
 
-    /** Lets a gate keep what was found in the system's environment, if it may. */
+    /** Lets a gate cache a way of the system environment, unless an environment is bound or the way is outdated. */
     static synchronized void keep(Gate gate, WayCache of, Way way) {
         if (closed == 0 && way.isAsWanted()) {
             gate.keep(of, way);
         }
     }
 
-    /** A thread has an environment of its own from now on. */
+    /** Disables the fast paths, because a thread has bound an environment. */
     static synchronized void close() {
         if (closed++ == 0) {
             GATES.forEach(Gate::forget);
         }
     }
 
-    /** Undoes {@link #close}; gates find their ways again as they are called. */
+    /** Undoes {@link #close}. Each gate caches its way again at its next call. */
     static synchronized void reopen() {
         closed--;
     }
 
-    /** Has a gate look for its way again. */
+    /** Clears the cache of one gate. */
     static synchronized void forget(Gate gate) {
         gate.forget();
     }
 
-    /** Calls in the system's environment are counted from now on, or no longer. */
+    /** Switches the counting of calls in the system environment on or off. */
     static synchronized void count(boolean on) {
         counting = on;
         GATES.forEach(Gate::forget);
@@ -82,7 +81,7 @@ final class FastPaths {
         GATES.remove(gate);
     }
 
-    /** All gates there are. */
+    /** Returns a snapshot of all gates. */
     static synchronized List<Gate> gates() {
         return new ArrayList<>(GATES);
     }

@@ -3,10 +3,10 @@ package dev.reknit.runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes attempts of guarded methods fail on purpose, in an environment of a test. See {@link Environment#inject}.
+ * Injects faults into the attempts of guarded methods, in the environment of a test. See {@link Environment#inject}.
  *
- * <p>Faults are the innermost policy of a plan, whose {@link Admission} sends each call by the {@link Detour}. So
- * no code of a program asks whether it is being tested.
+ * <p>The faults are the innermost policy of a plan, and their {@link Admission} sends each call on the {@link Detour}.
+ * Production code therefore contains no check for tests.
  *
  * @hidden Internal; not part of the API.
  */
@@ -15,11 +15,7 @@ public interface FaultInjection {
     /** No faults. */
     FaultInjection NONE = context -> null;
 
-    /**
-     * What lies inside all other policies of a method, just before its body.
-     *
-     * @return null to leave the method alone
-     */
+    /** Returns the innermost policy for a method; null to leave the method alone. */
     @Nullable
     Policy around(PlanContext context);
 }

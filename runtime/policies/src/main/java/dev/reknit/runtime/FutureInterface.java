@@ -23,14 +23,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An interface of a library that is a future by another name, such as Guava's {@code ListenableFuture}. The caller gets an object
- * of that interface, which a {@link CompletableFuture} answers for. Once the outcome turns out to be that of the last
- * attempt, the attempt's own future answers, since it may report it in its own way, such as by unchecked exceptions.
+ * The adapter for a library's own future interface, such as Guava's {@code ListenableFuture}. The caller receives a
+ * proxy that delegates to a {@link CompletableFuture}. If the final outcome is that of the last attempt, the proxy
+ * delegates failures to the attempt's own future, which may report them in its own way, such as by unchecked
+ * exceptions.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class FutureInterface implements DeferredResult<Object> {
-    /** What such interfaces add to a future: a task that an executor is to run when it is done. */
+    /** The completion callback that such interfaces add to {@link Future}. */
     private static final String LISTENER = "addListener(Ljava/lang/Runnable;Ljava/util/concurrent/Executor;)V";
 
     /** Initialized only for a method that returns such an interface. */
@@ -49,12 +50,12 @@ public final class FutureInterface implements DeferredResult<Object> {
         this.type = type;
     }
 
-    /** Whether a method that an interface asks for is one that can be answered; by its name, followed by its descriptor. */
+    /** Returns whether the proxy can implement a method, given as its name followed by its descriptor. */
     public static boolean isAnswered(String method) {
         return Answered.METHODS.contains(method);
     }
 
-    /** Returns whether a type of future is an interface whose abstract methods can all be answered. */
+    /** Returns whether a type of future is an interface whose abstract methods the proxy can all implement. */
     static boolean isAnswered(Class<?> type) {
         return type.isInterface()
                 && Arrays.stream(type.getMethods())
@@ -73,7 +74,7 @@ public final class FutureInterface implements DeferredResult<Object> {
         return type;
     }
 
-    /** The work begins at once, as that of any future. */
+    /** Starts the call at once, because futures are not lazy. */
     @Override
     public Object defer(Call<Object> call) {
         AtomicReference<@Nullable Watched> last = new AtomicReference<>();
@@ -95,7 +96,7 @@ public final class FutureInterface implements DeferredResult<Object> {
 
     private record Watched(Object future, CompletionStage<?> stage) {}
 
-    /** Hands calls on to a future. */
+    /** The handler of the proxy. */
     private record Answers(CompletableFuture<?> outcome, AtomicReference<@Nullable Watched> last)
             implements InvocationHandler {
         @Override

@@ -9,9 +9,9 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A future that does not tell when it completes, as a stage. No thread waits for it: it is looked at again and again,
- * each time after an eighth of the time that it has taken so far, at least {@value #SHORTEST_NANOS} ns and at
- * most {@value #LONGEST_NANOS}. So the stage is complete at most an eighth later than the future, or 10 ms.
+ * Adapts a future without a completion callback to a stage, by polling it on the scheduler. Each interval is an eighth
+ * of the time elapsed so far, at least {@value #SHORTEST_NANOS} ns and at most {@value #LONGEST_NANOS} ns. Polling
+ * therefore adds at most an eighth to the duration, and at most 10 ms.
  */
 final class FutureStage extends CompletableFuture<@Nullable Object> {
     private static final long SHORTEST_NANOS = 50_000;
@@ -29,7 +29,7 @@ final class FutureStage extends CompletableFuture<@Nullable Object> {
         this.startNanos = environment.clock().nanoTime();
     }
 
-    /** What an attempt returned, as a stage if it is a future of any kind; else as it is. */
+    /** Wraps a plain future in a stage, and returns any other result unchanged. */
     static @Nullable Object of(@Nullable Object result, Environment environment) {
         if (result instanceof CompletionStage<?> || !(result instanceof Future<?> future)) {
             return result;

@@ -13,12 +13,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The guard of one woven method: a constant of the class, and all that woven code knows of policies.
- * What is left of a method with {@code @Retry} is, in the language it was written in,
+ * The interceptor of one woven method: a constant of its class, through which woven code reaches the policies. In Java,
+ * the wrapper of a method with {@code @Retry} would read
  *
  * <pre>{@code
  * Run run = null;
- * Way way = GATE.begin(this);                              // null if nobody counts calls that succeed
+ * Way way = GATE.begin(this);                              // null unless successes are counted
  * do {
  *     R result;
  *     try {
@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
  * return (R) run.value();
  * }</pre>
  *
- * From the first failure on a {@link Run} decides. Attempts are made by the woven method itself, so stack traces have the
- * application's frames, the method and its body.
+ * From the first failure on, a {@link Run} decides. The woven method makes the attempts itself, so stack traces show only
+ * the wrapper and the body.
  *
- * <p>Policies that have to know of every call have an {@link Admission}. For two of them, these lines stand before and after the body:
+ * <p>A policy that must see every call has an {@link Admission}. For two such policies, these lines surround the body:
  *
  * <pre>{@code
  * way = getClass() == Prices.class ? GATE.ownWay(this) : GATE.way(this);
@@ -52,14 +52,11 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * Because the admissions are asked in the method itself, each call site has a profile of its own, and the JIT compiler knows which they
- * are. Code that was woven before successes were counted calls {@link #enter} in place of {@link #begin}; while somebody counts, it takes the
- * detour.
+ * Each call site of an admission has its own JIT profile, so the policies can be inlined. Classes that were woven before
+ * successes could be counted call {@link #enter} instead of {@link #begin}, and take the detour while counting is on.
  *
- * <p>Policies are looked up when they are first needed. Where they cannot be put together, an error
- * is logged and the method runs unguarded until a later call succeeds in that; if a class of the runtime is missing,
- * the call fails instead.
- * Safe for use by several threads.
+ * <p>The plan is built when it is first needed. If that fails, an error is logged and the method runs unguarded until a
+ * later call builds it; if a class of the runtime is missing, the call fails instead. Thread-safe.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -69,15 +66,17 @@ public final class Gate {
     private final boolean declaredQuiet;
 
     /**
-     * Whether a call may enter without looking for its way. Not volatile, since that keeps calls of several gates from
-     * being compiled into one another (0.7 ns each): a thread that sees a change late takes the way it took before.
+     * Whether a call may skip the lookup of its way. Not volatile, because that would keep the JIT compiler from
+     * merging the calls of nested gates (0.7 ns each). A thread that sees a change late uses the previous way.
      */
     private boolean quiet;
 
-    /** The way for objects of the class itself, or of a static method; null while unknown. Not volatile, as above. */
+    /**
+     * The way for instances of the declaring class, or for a static method; null while unknown. Not volatile, as above.
+     */
     private @Nullable Way ownWay;
 
-    /** The way of the class that was called first; not volatile for the same reason. */
+    /** The way of the first receiver class; not volatile for the same reason. */
     private Way way = Way.UNKNOWN;
 
     private final StackReserve stack = new StackReserve();
@@ -85,7 +84,7 @@ public final class Gate {
     /** Created by the first {@link #look}. Not volatile: a race only repeats a report. */
     private @Nullable LaterWork laterWork;
 
-    /** The ways in the system's environment; null until one is needed. */
+    /** The ways in the system environment; null until one is needed. */
     private volatile @Nullable WayCache ways;
 
     /** Null unless a proxy applies the policies for some calls. A gate that has one keeps no fast path. */
@@ -98,27 +97,27 @@ public final class Gate {
     }
 
     /**
-     * Creates the guard of a method. Called by the initializer of a woven class, so it does next to nothing.
+     * Creates the gate of a method. The initializer of a woven class calls it, so it resolves nothing yet.
      *
-     * @param lookup the woven class and its rights
+     * @param lookup the woven class, with its access rights
      * @param name the method's name
      * @param descriptor its descriptor
-     * @param slots how many policies the woven code asks on the clean path; 0 if the weaver saw that a call which
-     *     succeeds at once concerns none
+     * @param slots how many admissions the woven code calls on the fast path; 0 if the weaver found that no policy
+     *     needs to see a first attempt that succeeds
      */
     public static Gate of(MethodHandles.Lookup lookup, String name, String descriptor, int slots) {
         return of(new GuardTarget.Named(lookup, name, descriptor), slots);
     }
 
-    /** The guard of something. As {@link #of(MethodHandles.Lookup, String, String, int)}. */
+    /** Creates the gate of any target; see {@link #of(MethodHandles.Lookup, String, String, int)}. */
     static Gate of(GuardTarget target, int slots) {
         return FastPaths.register(new Gate(target, slots, slots == 0));
     }
 
     /**
-     * The guard of a method whose code has no slots.
+     * Creates the gate of a method whose code has no slots.
      *
-     * @param quiet whether the weaver saw that a call which succeeds at once concerns no policy
+     * @param quiet whether the weaver found that no policy needs to see a first attempt that succeeds
      */
     static Gate withoutSlots(MethodHandles.Lookup lookup, String name, String descriptor, boolean quiet) {
         return FastPaths.register(new Gate(new GuardTarget.Named(lookup, name, descriptor), 0, quiet));
@@ -138,7 +137,7 @@ public final class Gate {
     /**
      * Begins a call of a method without slots.
      *
-     * @return what is to know that the call has {@linkplain Way#succeeded succeeded}; null if nobody wants to
+     * @return the way to notify when the call has {@linkplain Way#succeeded succeeded}; null if that is not needed
      */
     public @Nullable Way begin(@Nullable Object self) {
         return quiet ? null : beginKnown(self);
@@ -163,8 +162,8 @@ public final class Gate {
     }
 
     /**
-     * Whether the weaver saw that no policy is concerned and nothing is configured that could change that; then the
-     * gate is quiet from now on, and no plan is made before the first failure.
+     * Returns whether no policy needs to see a successful call, and no setting could change that. The gate then becomes
+     * quiet, and builds no plan before the first failure.
      */
     private boolean isUnconfigured() {
         stack.requireOnce();
@@ -187,16 +186,16 @@ public final class Gate {
     }
 
     /**
-     * The way for a call on an object of the very class that has this gate.
+     * Returns the way for a receiver whose class is exactly the one that declares the method.
      *
-     * @param self the object; null for a static method
+     * @param self the receiver; null for a static method
      */
     public Way ownWay(@Nullable Object self) {
         Way known = ownWay;
         return known != null ? known : wayOf(self);
     }
 
-    /** The way for a call on an object; null for a static method. */
+    /** Returns the way for a receiver, which is null for a static method. */
     public Way way(@Nullable Object self) {
         Way known = way;
         return known.type == (self == null ? null : self.getClass()) ? known : wayOf(self);
@@ -219,7 +218,7 @@ public final class Gate {
         return found;
     }
 
-    /** Whether calls may find a way sooner if the gate keeps it; asked first, since all gates share a lock for that. */
+    /** Returns whether caching a way would speed up calls. Checked first, because caching takes a global lock. */
     private boolean isWorthKeeping(Way found) {
         return way == Way.UNKNOWN
                 || (ownWay == null && found.type == target.site().owner())
@@ -263,13 +262,13 @@ public final class Gate {
         return known != null && known.takes(self) ? known : null;
     }
 
-    /** Ways of their own for an environment. */
+    /** Creates an empty cache of ways for an environment. */
     WayCache waysIn(Environment environment) {
         StackReserve.require();
         return WayCache.of(target, environment, slots);
     }
 
-    /** Makes new plans from the configuration of the system's environment, if there are any yet. */
+    /** Rebuilds the existing plans of the system environment from its configuration. */
     synchronized void renew(Predicate<Target> concerned) {
         WayCache known = ways;
         if (known != null) {
@@ -278,16 +277,16 @@ public final class Gate {
         FastPaths.forget(this);
     }
 
-    /** Nothing keeps this gate from short cuts; called by {@link FastPaths}. */
+    /** Enables the quiet fast path if it still applies; called by {@link FastPaths}. */
     void open() {
-        // Asked again, since something may have been configured before the short cuts were locked.
+        // Checked again, because a setting may have appeared before the lock of FastPaths was taken.
         quiet = staysQuiet();
     }
 
-    /** Lets calls on objects of a class take a way without looking for it; called by {@link FastPaths}. */
+    /** Caches a way, so that calls skip its lookup; called by {@link FastPaths}. */
     void keep(WayCache of, Way found) {
         if (of != ways || bypass != null) {
-            // New ways were laid while this one was looked for.
+            // The ways were rebuilt during the lookup.
             return;
         }
         if (slots == 0) {
@@ -301,7 +300,7 @@ public final class Gate {
         }
     }
 
-    /** Has calls look for their way; called by {@link FastPaths}. */
+    /** Clears the cached ways; called by {@link FastPaths}. */
     void forget() {
         quiet = false;
         ownWay = null;
@@ -316,8 +315,8 @@ public final class Gate {
     /**
      * Begins a call of a method without slots that cannot throw a {@link Detour}.
      *
-     * @return the run: over, or wanting its first attempt; null if the call is none of any policy's business yet
-     * @throws Throwable what the caller is to see
+     * @return the run, which is over or needs its first attempt; null if the call stays on the fast path
+     * @throws Throwable the final failure of the call
      */
     public @Nullable Run detour(@Nullable Object self, @Nullable Object[] arguments) throws Throwable {
         if (isUnconfigured()) {
@@ -329,13 +328,13 @@ public final class Gate {
     }
 
     /**
-     * An attempt of a method that does not return a stage threw, or a policy rejected it.
+     * Handles an attempt of a blocking method that threw, or that a policy rejected.
      *
-     * @param run the run; null if this was the first attempt
-     * @param taken the way that the call took; null if it has not come so far, or the method has no slots
-     * @param tickets by slot; null as well
-     * @return the run: over, or wanting another attempt
-     * @throws Throwable what the caller is to see
+     * @param run null if this was the first attempt
+     * @param taken the way of the call; null if it was not looked up yet, or the method has no slots
+     * @param tickets by slot; null in the same cases
+     * @return the run, which is over or needs another attempt
+     * @throws Throwable the final failure of the call
      */
     public Run failed(
             @Nullable Run run,
@@ -360,7 +359,7 @@ public final class Gate {
         return CallDriver.failed(begun, failure);
     }
 
-    /** An attempt of a method that does not return a stage returned. As {@link #failed}. */
+    /** Handles an attempt of a blocking method that returned; see {@link #failed}. */
     public Run returned(
             @Nullable Run run,
             @Nullable Way taken,
@@ -378,8 +377,8 @@ public final class Gate {
     }
 
     /**
-     * Looks at what a method returned whose declared type does not say whether its work is done then. If it is not, that is told
-     * once, as the policies have seen only the call.
+     * Checks a result whose declared type does not show whether its work is finished. Reports once if it is not,
+     * because the policies do not guard the remaining work.
      */
     public void look(@Nullable Object self, @Nullable Object result) {
         LaterWork known = laterWork;
@@ -403,7 +402,7 @@ public final class Gate {
         }
     }
 
-    /** The first attempt of a method that returns a stage returned one; the stage for the caller. */
+    /** Handles the stage that the first attempt of an asynchronous method returned, and returns the caller's stage. */
     public @Nullable Object staged(
             @Nullable Way taken,
             long @Nullable [] tickets,
@@ -417,7 +416,7 @@ public final class Gate {
         return new StageDriver(new Run(way, self, arguments, tickets, null, 0)).follow(stage);
     }
 
-    /** The first attempt of a method that returns a stage threw instead, or a policy rejected it. As {@link #staged}. */
+    /** Handles a first attempt of an asynchronous method that threw or was rejected; see {@link #staged}. */
     public @Nullable Object stageFailed(
             @Nullable Way taken,
             long @Nullable [] tickets,
@@ -435,13 +434,13 @@ public final class Gate {
         return new StageDriver(run).failed(failure);
     }
 
-    /** Throws what the method threw; the compiler need not know that it may be checked. */
+    /** Throws a failure unchanged, even if it is a checked exception. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     static <T extends Throwable> RuntimeException undeclared(Throwable failure) throws T {
         throw (T) failure;
     }
 
-    /** Whether a stage has its result, or there is none to wait for. */
+    /** Returns whether a stage is null or has completed normally. */
     public static boolean succeededAlready(@Nullable Object stage) {
         return stage == null
                 || (stage instanceof CompletableFuture<?> future
@@ -450,8 +449,8 @@ public final class Gate {
     }
 
     /**
-     * Begins a run with a failure; null where the method runs unguarded. What goes wrong here must not take the
-     * place of the application's own exception, unless the runtime is incomplete.
+     * Creates the run of a call whose first attempt failed; returns null if the method runs unguarded. An error here
+     * must not replace the application's exception, unless a part of the runtime is missing.
      */
     @Nullable
     Run begin(
@@ -482,7 +481,7 @@ public final class Gate {
             if (taken != null && tickets != null) {
                 taken.leave(tickets, self, arguments);
             }
-            // The first test spares loading a class at the end of the stack.
+            // The first test avoids loading a class while the stack is exhausted.
             if (!(failure instanceof StackOverflowError) && failure instanceof Detour) {
                 throw outOfSpace;
             }

@@ -6,8 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Stands on a method whose code the weaver has written in the place of somebody's, which is in a method beside it. Tools that measure
- * coverage leave out what an annotation with this word in its name stands on. Written by the weaver only.
+ * Marks a wrapper that the weaver has written in place of the original body. Coverage tools skip methods with an
+ * annotation of this name. Only the weaver writes it.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

@@ -4,17 +4,15 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 
 /**
- * Tells classes that a container makes at run time, or a build for it, from those that somebody wrote:
- * proxies, intercepted subclasses, mocks. They pass calls on to the class that they extend, which is the one that
- * is woven and has the state of policies; they are not woven, not even where they bear copies of
- * its annotations.
+ * Recognizes the classes that containers and build tools generate: proxies, intercepted subclasses and mocks. They
+ * delegate to their superclass, which is woven and owns the policy state. They are never woven themselves, even if they
+ * have copies of its annotations.
  *
- * <p>The name decides, since it is all that is known of a class while it is woven and since
- * no container marks its classes otherwise: {@code $$} anywhere (Weld's {@code Foo$Proxy$_$$_WeldClientProxy},
- * OpenWebBeans' {@code Foo$$OwbNormalScopeProxy0}, Spring's {@code Foo$$SpringCGLIB$$0}, Guice, Javassist), the marks of
- * Hibernate, Mockito and Byte Buddy, and the endings of Quarkus and Micronaut. So a class that somebody names like that is
- * taken for one, too; the weaver warns where it has annotations. Scala's anonymous classes ({@code
- * Foo$$anon$1}) are written by people.
+ * <p>The name decides, because containers set no other mark that is visible during weaving. The patterns are {@code $$}
+ * anywhere (Weld's {@code Foo$Proxy$_$$_WeldClientProxy}, OpenWebBeans' {@code Foo$$OwbNormalScopeProxy0}, Spring's
+ * {@code Foo$$SpringCGLIB$$0}, Guice, Javassist), the infixes of Hibernate, Mockito and Byte Buddy, and the suffixes of
+ * Quarkus and Micronaut. A hand-written class with such a name counts as generated too; the weaver warns if it has
+ * annotations. Scala's anonymous classes ({@code Foo$$anon$1}) do not count.
  *
  * @hidden Internal; not part of the API.
  */
@@ -27,10 +25,10 @@ public final class GeneratedClasses {
     private GeneratedClasses() {}
 
     /**
-     * Whether a class is made by a container or a compiler. Costs a look through the name.
+     * Returns whether a container or a compiler has generated a class.
      *
      * @param binaryName the name, with dots or slashes
-     * @param synthetic whether the class file says that no source has it
+     * @param synthetic whether the class file has the synthetic flag
      */
     public static boolean isContainerMade(String binaryName, boolean synthetic) {
         return synthetic
@@ -40,12 +38,12 @@ public final class GeneratedClasses {
                 || isOfPlatform(binaryName);
     }
 
-    /** Those of {@link Proxy} are named so, in whatever package. */
+    /** Recognizes the classes of {@link Proxy}, in any package. */
     private static boolean isOfPlatform(String name) {
         return name.startsWith("$Proxy", Math.max(name.lastIndexOf('.'), name.lastIndexOf('/')) + 1);
     }
 
-    // Plain loops: the weaver asks while classes are loaded.
+    // Plain loops, because the weaver calls this while classes are loaded.
     private static boolean hasDoubleDollar(String name) {
         int at = name.indexOf("$$");
         while (at >= 0 && name.startsWith("anon", at + 2)) {
@@ -73,18 +71,17 @@ public final class GeneratedClasses {
     }
 
     /**
-     * Whether a class that is made by a container is known, by its name, to pass all calls on to another object: the client
-     * proxies of CDI and the proxies of Hibernate. Of others an object may be the very thing, as an intercepted bean is.
+     * Returns whether a generated class is known to delegate all calls to another object, as CDI's client proxies and
+     * Hibernate's proxies do. An instance of another generated class may be the bean itself.
      */
     public static boolean isKnownToPassOn(String binaryName) {
         return PASSING_ON.stream().anyMatch(binaryName::contains);
     }
 
     /**
-     * The class that stands for another where policies and their state are concerned: the class itself,
-     * else its nearest superclass that no container made. Besides the classes known by name, hidden
-     * classes (lambdas among them) and those of {@link Proxy} are passed over; for these the answer may be
-     * a class of the JDK, which has not the interfaces of the one asked for.
+     * Returns the class that owns the policy state: the class itself, or its nearest superclass that is not generated.
+     * Hidden classes, such as lambdas, and those of {@link Proxy} are skipped too. For these, the result may be a JDK
+     * class without the interfaces of the argument.
      */
     public static Class<?> bean(Class<?> type) {
         Class<?> bean = type;

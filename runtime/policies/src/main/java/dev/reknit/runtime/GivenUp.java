@@ -5,21 +5,23 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Failures for which a policy of a class has done all it could. Methods of such a class often call one another, and one failure then
- * passes several of them: three retries of three retries would be nine, where somebody wrote down three.
+ * A failure whose retries are exhausted under a class-level {@code @Retry}. Methods of such a class often call one
+ * another, so one failure passes several of them. Without this record, three attempts would become nine.
  *
- * <p>A failure is known by its identity, and some programs throw one object again and again, on several threads at once. So it counts for
- * the calls around the one that gave up, and for no others: for those whose frames were on the stack of its thread and, if it gave a stage,
- * for those whose attempt gave that stage or one made from it, that learn of the failure while the stage is being completed, or that have
- * waited for it, who find it wrapped. There is a fixed number of places, since hardly any time passes until a call further out asks; if a
- * failure loses its place to another, that call retries. Safe for use by several threads.
+ * <p>Failures are compared by identity, but some applications throw the same object repeatedly and on several threads.
+ * A record therefore applies only to the calls that enclose the exhausted one: those on its thread's stack and, if it
+ * returned a stage, those whose attempt returned that stage or a dependent one, those that receive the failure while
+ * the stage completes, and those that waited for it and see the failure wrapped.
+ *
+ * <p>The table has a fixed size, because an enclosing call asks almost at once. If a record is overwritten first, that
+ * call retries. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public final class GivenUp {
     private static final int PLACES = 256;
 
-    /** Exceptions that wrap one another may do so in a circle. */
+    /** Causes may form a cycle. */
     private static final int MOST_CAUSES = 16;
 
     private static final AtomicReferenceArray<@Nullable GivenUp> KNOWN = new AtomicReferenceArray<>(PLACES);
@@ -30,16 +32,16 @@ public final class GivenUp {
     private final int policy;
     private final long thread;
 
-    /** Stands for the call in stages; null if it gave none. */
+    /** The token of the call's stage; null if it returned none. */
     private final @Nullable Object origin;
 
     /** The attempt of a suspend function within which the call was made, if any. */
     private final WeakReference<@Nullable SuspendedCall> coroutine;
 
-    /** Whether frames of a call further out are on the stack; else it counts while the stage is completed. */
+    /** Whether an enclosing call is on the stack. If not, the record applies only while the stage completes. */
     private final boolean within;
 
-    /** Whether the stage is complete, so that only who has waited for it may still hear of the failure. */
+    /** Whether the stage has completed, so that only a call that waited for it can still receive the failure. */
     private volatile boolean completed;
 
     private GivenUp(Throwable failure, Run run, int policy, boolean within) {
@@ -53,9 +55,9 @@ public final class GivenUp {
     }
 
     /**
-     * A call has given up.
+     * Records that a call has exhausted its retries.
      *
-     * @param policy tells apart what its class says from what other classes say
+     * @param policy distinguishes the annotation of its class from those of other classes
      */
     public static void add(Throwable failure, Run run, int policy) {
         Object self = run.self();
@@ -68,7 +70,7 @@ public final class GivenUp {
         }
     }
 
-    /** The stage that gave a failure is completed, and whoever was to be told has heard of it. */
+    /** Records that the stage with a failure has completed, and has run its callbacks. */
     static void completed(Throwable failure) {
         GivenUp known = KNOWN.get(place(failure));
         if (known != null && !known.within && known.failure.get() == failure) {
@@ -76,7 +78,10 @@ public final class GivenUp {
         }
     }
 
-    /** Whether a call within another has given up on a failure, or on one that caused it; asked once by each call. */
+    /**
+     * Returns whether an inner call has exhausted its retries on a failure or one of its causes, and removes that
+     * record.
+     */
     public static boolean remove(Throwable failure, Run run, int policy) {
         Throwable next = failure;
         for (int i = 0; next != null && i < MOST_CAUSES; i++) {
@@ -112,8 +117,9 @@ public final class GivenUp {
     }
 
     /**
-     * Whether a guarded method of the object is on the stack beside the one that gives up. The body of a woven method has a name of its own,
-     * and that of the one that gives up has returned; where the weaver could add no method, its own frame is there, too.
+     * Returns whether another guarded method of the object is on the stack. A woven body is recognized by its name, and
+     * that of the current call has already returned. In a class that was woven after loading, the current call's own
+     * frame is on the stack too.
      */
     private static boolean isWithinAnother(Object self) {
         return STACK.walk(frames -> {

@@ -153,7 +153,7 @@ public final class Guard {
             check(policies);
             GuardedLambda blocking = new GuardedLambda(site, false, policies, ordered);
             GuardedLambda asynchronous = new GuardedLambda(site, true, policies, ordered);
-            // What is configured is looked at when it is called, as for a method.
+            // Validates the policies as written. The configuration is applied at the first call, as for a method.
 
             PlanBuilder.link(blocking, null, Environment.current(), null);
             PlanBuilder.link(asynchronous, null, Environment.current(), null);
@@ -200,7 +200,7 @@ public final class Guard {
      * @param key null for none
      * @throws X the exception of the last attempt, unwrapped
      */
-    @SuppressWarnings({"unchecked", "NullAway"}) // what the body or an answer in its place gave
+    @SuppressWarnings({"unchecked", "NullAway"}) // The result comes from the body or from its fallback.
     public <T extends @Nullable Object, X extends Exception> T call(@Nullable Object key, Body<T, X> body) throws X {
         try {
             Object result = SharedPath.call(calls, calls.ownWay(null), false, null, key, body);
@@ -250,7 +250,7 @@ public final class Guard {
         try {
             return (CompletionStage<T>) SharedPath.call(stages, stages.ownWay(null), true, null, key, body);
         } catch (Throwable unguarded) {
-            // As the method would that this stands for: where there is no plan, nothing catches what it throws.
+            // Like a woven method without a plan, the guard passes the exception on.
             throw Gate.undeclared(unguarded);
         }
     }

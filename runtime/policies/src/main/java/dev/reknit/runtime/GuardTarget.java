@@ -3,12 +3,12 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.event.Site;
 import java.lang.invoke.MethodHandles;
 
-/** Says what a {@link Gate} guards, once that is needed. */
+/** A lazy reference to the method or lambda that a {@link Gate} guards. */
 interface GuardTarget {
-    /** Finds it. */
+    /** Resolves the target. */
     Guarded find();
 
-    /** Where it should be. */
+    /** Returns the location for reports, without resolving the target. */
     Site site();
 
     /** A method that has been looked up already. */

@@ -20,7 +20,7 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     Method method();
 
     /**
-     * What keys of the configuration call it, when it is called on objects of a class.
+     * Returns the name by which configuration keys address it, for a receiver class.
      *
      * @hidden Internal; not part of the API.
      */
@@ -95,12 +95,12 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
         return true;
     }
 
-    /** The names of the policies that a weaver has put around it; empty if that is not known. */
+    /** Returns the names of the policies that the weaver has recorded; empty if there is no record. */
     default List<String> woven() {
         return List.of();
     }
 
-    /** Whether a weaver has moved its code, which it does for a policy only. */
+    /** Returns whether the weaver has moved its body, which it does only for a policy. */
     default boolean isWoven() {
         return false;
     }
@@ -108,7 +108,7 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     /** Returns the class that owns the policy state for a receiver class, which is null for a static call. */
     Class<?> bean(@Nullable Class<?> type);
 
-    /** The names of the policies that are left to overrides of it, when it is called on objects of a class. */
+    /** Returns the names of the policies that an override in the receiver class applies instead. */
     Set<String> leftToOverrides(@Nullable Class<?> type);
 
     /**

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link Guard} is given to call, as policies see it: a static method that takes a key and a lambda, annotated with
- * what the guard was made of. Immutable.
+ * Presents the lambda of a {@link Guard} to the policies as a static method that takes a key and the lambda, and has
+ * the guard's policies as its annotations. Immutable.
  */
 final class GuardedLambda implements Guarded, GuardTarget {
     static final Method METHOD = find("call");
@@ -33,7 +33,7 @@ final class GuardedLambda implements Guarded, GuardTarget {
     private final List<String> order;
 
     /**
-     * Creates one.
+     * Creates the target of a guard.
      *
      * @throws IllegalArgumentException if an attribute without default has no value
      */
@@ -56,7 +56,7 @@ final class GuardedLambda implements Guarded, GuardTarget {
         }
     }
 
-    /** What is guarded. */
+    /** The method that the policies see. */
     private static @Nullable Object call(@Key @Nullable Object key, Guard.Body<?, ?> body) throws Exception {
         return body.make();
     }
@@ -100,7 +100,7 @@ final class GuardedLambda implements Guarded, GuardTarget {
         return KEY;
     }
 
-    /** The key; without one, only the very same lambda gives the same. */
+    /** Returns the key. Without one, only calls with the same lambda object count as equal. */
     @Override
     public @Nullable Object[] inputs(@Nullable Object[] arguments) {
         return new Object[] {arguments[KEY] == null ? arguments[BODY] : arguments[KEY]};
@@ -116,7 +116,7 @@ final class GuardedLambda implements Guarded, GuardTarget {
         return names.contains(simpleName);
     }
 
-    /** The class that the guard is of. */
+    /** Returns the class that owns the guard. */
     @Override
     public Class<?> bean(@Nullable Class<?> type) {
         return site.owner();

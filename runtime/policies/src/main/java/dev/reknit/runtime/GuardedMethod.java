@@ -33,16 +33,18 @@ import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A woven method as the runtime sees it: its class, its annotations, and the methods beside it.
- * Immutable.
+ * A woven method, with its annotations and access to the other methods of its class. Thread-safe.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class GuardedMethod implements Guarded {
-    /** What the name of the method that holds the original body begins with. */
+    /** The prefix of the method that holds the original body. */
     public static final String BODY_PREFIX = "reknit$";
 
-    /** What the body has its name with where the state is guarded within the attempts, and what does that has {@link #BODY_PREFIX}. */
+    /**
+     * The prefix of the original body if the method has a state policy. {@link #BODY_PREFIX} then names the wrapper
+     * that applies that policy to each attempt.
+     */
     public static final String INNERMOST_PREFIX = BODY_PREFIX + "body$";
 
     private final MethodHandles.Lookup lookup;
@@ -54,7 +56,7 @@ public final class GuardedMethod implements Guarded {
     private final boolean blocking;
     private final @Nullable DeferredResult<?> deferred;
 
-    /** Looked up when it is first needed, by whichever thread. */
+    /** Resolved on first use; a race only repeats that. */
     private volatile @Nullable Invoker body;
 
     private GuardedMethod(
@@ -193,7 +195,7 @@ public final class GuardedMethod implements Guarded {
         return deferred == null ? this : new GuardedMethod(lookup, method, null, blocking);
     }
 
-    /** A class that was woven after it was loaded has none, nor has one that another engine weaves. */
+    /** False for a class that was woven after loading, or by another engine. */
     @Override
     public boolean hasBody() {
         try {
@@ -238,7 +240,7 @@ public final class GuardedMethod implements Guarded {
         return declared.isWoven();
     }
 
-    /** The class of the objects, those made by containers left out; the method's own if it is static. */
+    /** Returns the receiver class, skipping subclasses that containers generate; for a static method, the owner. */
     @Override
     public Class<?> bean(@Nullable Class<?> type) {
         Class<?> declaring = site.owner();
@@ -270,10 +272,7 @@ public final class GuardedMethod implements Guarded {
         }
     }
 
-    /**
-     * Why the policies for objects of a class cannot be made as an environment configures them; null if they can. No
-     * plan takes effect.
-     */
+    /** Validates the configuration for a receiver class, without activating a plan. Returns the error, or null. */
     public @Nullable SettingException refusal(Class<?> type, Environment environment) {
         Overrides configured = environment.configuration().overrides(configuredAs(type), method, bean(type));
         try {
@@ -299,7 +298,7 @@ public final class GuardedMethod implements Guarded {
         }
     }
 
-    /** An invoker of one of {@link #named}. */
+    /** Returns an invoker for a method that {@link #named} has found. */
     Invoker invoker(Method target) {
         try {
             Invoker direct = Invoker.of(lookup, target);
@@ -312,10 +311,7 @@ public final class GuardedMethod implements Guarded {
         }
     }
 
-    /**
-     * Methods of the class, its superclasses and interfaces with a name; nearest first; none that
-     * another overrides.
-     */
+    /** Returns the methods with a name in the class and its supertypes, nearest first and without overridden ones. */
     public List<Method> named(String name) {
         return named(site.owner(), name);
     }
@@ -350,8 +346,8 @@ public final class GuardedMethod implements Guarded {
     }
 
     /**
-     * A method that can stand in for this one: same parameters, a result of the same type or a
-     * subtype, and static if this one is.
+     * Resolves an alternate. It has the same parameters, the same result type or a subtype, and is static if this
+     * method is.
      */
     @Override
     public Invoker alternate(String attribute, String name) {
@@ -379,7 +375,10 @@ public final class GuardedMethod implements Guarded {
                 : invoker(found);
     }
 
-    /** Not what would wait for the object's lock on another thread or machine, nor a unit, which no scope may be around. */
+    /**
+     * Returns whether a failed alternate is rolled back. Not if it would wait for the object's lock on another thread
+     * or machine, and not for a transaction, which no checkpoint scope may enclose.
+     */
     private boolean isRolledBack(Method alternate) {
         Declared own = Declared.of(alternate);
         Timeout timeout = own.annotation(Timeout.class);
@@ -392,7 +391,7 @@ public final class GuardedMethod implements Guarded {
                 && !lookup.lookupClass().isAnnotationPresent(Replicated.class);
     }
 
-    /** Whether a method can be called with the target of a call of this one. */
+    /** Returns whether another method can be called on this one's receiver. */
     private boolean callable(Method other) {
         return !Modifier.isStatic(method.getModifiers()) || Modifier.isStatic(other.getModifiers());
     }
@@ -406,7 +405,7 @@ public final class GuardedMethod implements Guarded {
         return Modifier.isStatic(method.getModifiers()) ? "static method " : "method ";
     }
 
-    /** Among overloads, the one that Java would call for the declared result. */
+    /** Among overloads, selects the one that Java would call for the declared result type. */
     @Override
     public ResultTest resultTest(String attribute, String name) {
         List<Method> tests = named(name).stream()

@@ -12,11 +12,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the caller of a guarded asynchronous method holds: the outcome of a call that may take
- * several attempts and waits. Cancelling it cancels the attempt or wait that is going on for it, and completing it
- * from outside completes that attempt, since the method's own code may wait for just that;
- * once it is done, nothing further is begun. Attempts go on in the environment that the call was
- * made in, with its context and deadline.
+ * The stage that the caller of a guarded asynchronous method receives. Its outcome may take several attempts and
+ * delays. Cancelling it cancels the current attempt or delay. Completing it from outside also completes the current
+ * attempt, because the method's code may be waiting for that. Once it is done, no further attempt starts. Attempts run
+ * with the environment, context and deadline of the call.
  *
  * @hidden Internal; not part of the API.
  */
@@ -46,8 +45,7 @@ public final class GuardedStage extends DependentStage<Object> {
     /**
      * Creates the stage of a call.
      *
-     * @param forsaken is called, at most once for each attempt or wait, when that has ended and the caller has
-     *     no use for it any more
+     * @param forsaken runs when an attempt or delay ends after this stage is done; at most once for each
      */
     GuardedStage(CapturedContext carried, Runnable forsaken) {
         super(new Object());
@@ -56,13 +54,13 @@ public final class GuardedStage extends DependentStage<Object> {
     }
 
     /**
-     * Follows a stage that works for this one.
+     * Waits for the stage of an attempt, without blocking.
      *
-     * @param outcome takes its value or its failure, the latter as the object that was thrown;
-     *     called once, before this method returns or before {@code next}
-     * @param next goes on, on the thread that completes the stage
-     * @return whether the outcome is there already. {@code next} is then not called: the caller
-     *     goes on in its own loop, so that attempts do not pile up on the stack
+     * @param outcome receives its value or its unwrapped failure once, before this method returns true or {@code next}
+     *     runs
+     * @param next continues the call, on the thread that completes the stage
+     * @return whether the stage was already complete. {@code next} is then not run; the caller continues in its own
+     *     loop, so that attempts do not pile up on the stack
      */
     public boolean follow(
             CompletionStage<?> stage, BiConsumer<@Nullable Object, @Nullable Throwable> outcome, Runnable next) {
@@ -70,7 +68,7 @@ public final class GuardedStage extends DependentStage<Object> {
         return handOver(stage, outcome, next);
     }
 
-    /** As {@link #follow}, for a stage that is no attempt but admits one. */
+    /** Like {@link #follow}, for the stage of an admission. */
     boolean await(CompletionStage<?> stage, BiConsumer<@Nullable Object, @Nullable Throwable> outcome, Runnable next) {
         running(null, stage);
         return handOver(stage, outcome, next);
@@ -88,15 +86,15 @@ public final class GuardedStage extends DependentStage<Object> {
         return handover.second();
     }
 
-    /** Goes on after a wait, on a thread of a scheduler. */
+    /** Continues the call after a delay, on a thread of the scheduler. */
     void after(Scheduler scheduler, long nanos, Runnable next) {
         AtomicBoolean over = new AtomicBoolean();
         Cancellable wait;
         synchronized (this) {
             running = null;
             admission = null;
-            // The lock is held while scheduling: a task that starts at once must not be overtaken by its
-            // own handle, or cancelling would miss the attempt that it makes.
+            // Scheduled under the lock. Otherwise a task that starts at once could register its attempt before this
+            // method stores the timer, and a cancellation would miss that attempt.
             Cancellable timer = scheduler.schedule(nanos, () -> {
                 if (!over.getAndSet(true)) {
                     resume(next);
@@ -146,12 +144,12 @@ public final class GuardedStage extends DependentStage<Object> {
         return failed;
     }
 
-    /** The call has come to its end, with a value. */
+    /** Completes the call with its final value. */
     public void succeed(@Nullable Object value) {
         super.complete(value);
     }
 
-    /** The call has come to its end, with a failure. */
+    /** Completes the call with its final failure. */
     public void fail(Throwable failure) {
         super.completeExceptionally(failure);
     }
@@ -195,7 +193,7 @@ public final class GuardedStage extends DependentStage<Object> {
         }
     }
 
-    /** What is called off may run code of others, so no lock is held meanwhile. */
+    /** Ends the current attempt or delay. Holds no lock meanwhile, because that may run the application's code. */
     private void endGoing(Consumer<@Nullable CompletionStage<?>> attemptsEnd) {
         Cancellable wait;
         CompletionStage<?> attempt;
@@ -220,12 +218,12 @@ public final class GuardedStage extends DependentStage<Object> {
                 return null;
             });
         } catch (Throwable broken) {
-            // Nobody else would hear of it, and the caller would wait for ever.
+            // Otherwise the failure would be lost, and the caller would wait forever.
             fail(broken);
         }
     }
 
-    /** Two come here, the one who registered and the one who completed; the second goes on. */
+    /** Decides a race between the thread that registers a callback and the one that runs it: the second continues. */
     private static final class Handover extends AtomicBoolean {
         private static final long serialVersionUID = 1;
 

@@ -6,10 +6,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Names the policies about attempts that the weaver has put around a method. It stands on the method that holds the code,
- * beside the annotations of those policies that the guarded method does not bear itself: that of its class, of an interface, or
- * one that another annotation carries. So the runtime need not find out once more what holds for the method. Written by the
- * weaver only.
+ * The weaver's record of the call policies of a method, which spares the runtime a second search. It is placed on the
+ * method that holds the body, together with copies of the annotations that the guarded method inherits from its class,
+ * an interface or a composed annotation. Only the weaver writes it.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -19,7 +18,7 @@ public @interface Guards {
     /** The simple names of their annotations, outermost first. */
     String[] value();
 
-    /** Those of them that are for all methods of a class or an interface, and not for this one alone. */
+    /** Those among them that come from a class or an interface, rather than from this method alone. */
     String[] ofClass() default {};
 
     /** The value of {@link #explicit} in classes woven by earlier versions. */

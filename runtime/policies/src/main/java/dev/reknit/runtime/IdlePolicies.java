@@ -20,14 +20,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Tells of policies that never act where no build could: by numbers or lists of failures of a configuration, or of a {@link Guard}. */
+/**
+ * Reports policies that can never act, where the weaver could not see it: because of the configuration, or in a
+ * {@link Guard}.
+ */
 final class IdlePolicies {
     private IdlePolicies() {}
 
     /**
-     * Looks at the policies of a plan.
+     * Checks the policies of a plan.
      *
-     * @param inForce their annotations, outermost first
+     * @param inForce their effective annotations, outermost first
      */
     static void report(Guarded method, List<Annotation> inForce, Environment environment, Overrides configured) {
         if (method.isIntercepted()) {

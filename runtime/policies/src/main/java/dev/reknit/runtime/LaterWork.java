@@ -5,18 +5,18 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Results that do their work after the method has returned. The weaver knows them by the declared type; this looks at what is
- * returned where that is said nowhere. Of each gate, the first kinds of results are looked at, so that later calls pay for one
- * comparison at most.
+ * Detects results that do their work after the method has returned. The weaver recognizes them by the declared type;
+ * this class checks the returned object where that type is too general. Only the first few result classes of a gate are
+ * checked, so a later call costs at most one comparison.
  *
  * @hidden Internal; not part of the API.
  */
 public final class LaterWork {
-    /** Types that give one element after the other, by their internal names; subtypes are of their kind. */
+    /** The internal names of the types that produce elements lazily. Their subtypes count too. */
     public static final List<String> SEQUENCES = List.of(
             "java/util/stream/BaseStream", "java/util/Iterator", "java/util/Spliterator", "kotlin/sequences/Sequence");
 
-    /** Types that stand for work which has begun, or will when it is asked for. As {@link #SEQUENCES}. */
+    /** The same for types that represent running or lazily started work. */
     public static final List<String> TASKS = List.of(
             "java/util/concurrent/Future",
             "java/util/concurrent/Flow$Publisher",
@@ -33,19 +33,22 @@ public final class LaterWork {
 
     private static final int MOST_LOOKS = 16;
 
-    /** Not volatile: a thread that does not see what another has noted looks once more. */
+    /** The class that was checked last. Not volatile: a race only repeats a check. */
     private @Nullable Class<?> known;
 
     private int looks;
 
     LaterWork() {}
 
-    /** Whether a result is of a class that was not looked at, and is to be. */
+    /** Returns whether a result needs to be checked. */
     boolean isNew(@Nullable Object result) {
         return result != null && result.getClass() != known && looks < MOST_LOOKS;
     }
 
-    /** What is to be done about a result that is still being worked on; empty for any other, and once it has been said. */
+    /**
+     * Checks a result, and returns the fix if it has pending work, and otherwise "". After one fix, {@link #isNew} is
+     * always false.
+     */
     String cure(Object result, boolean ofGuard) {
         Class<?> type = result.getClass();
         known = type;

@@ -9,9 +9,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The layers around one call, and how far its attempt has come: inward through their {@link Layer#before}, outward
- * with an outcome through their {@link Layer#after}. Says what is to be done next, and has no threads and does not
- * wait itself. Used by one thread at a time.
+ * The state machine of one call. An attempt passes the layers inward through {@link Layer#before}, and its outcome
+ * passes them outward through {@link Layer#after}. The chain returns the next {@link Step} to a driver; it has no
+ * threads and never waits. Used by one thread at a time.
  */
 final class LayerChain {
     private static final int NOBODY = -1;
@@ -20,25 +20,25 @@ final class LayerChain {
     private final Plan plan;
     private final Layer[] layers;
 
-    /** The outermost layer that the first attempt has not passed; their number if it passed all. */
+    /** The outermost layer that the first attempt has not passed; the number of layers if it passed all. */
     private final int stopped;
 
-    /** The outermost layer that the first attempt has already left; their number if it left none. */
+    /** The outermost layer that the first attempt has already left; the number of layers if it left none. */
     private final int left;
 
-    /** The layer that decides on the outcome next; attempts are made inside the last. */
+    /** The layer whose turn it is. Attempts are made inside the last. */
     private int at;
 
-    /** The innermost layer that has let the attempt in and has not been told how it ended. */
+    /** The innermost layer that has admitted the attempt and has not received its outcome. */
     private int entered;
 
-    /** The layer that has abandoned the attempt that is going on. */
+    /** The layer that has abandoned the running attempt. */
     private volatile int abandonedBy = NOBODY;
 
-    /** The failure that a layer put a stage in the place of; null while there is no such stage. */
+    /** The failure that a layer has replaced with a stage; null while there is no such stage. */
     private @Nullable Throwable replaced;
 
-    /** What the layer at {@link #at} waits for before it lets the attempt pass. */
+    /** The stage that the layer at {@link #at} needs to complete before it admits the attempt. */
     private @Nullable CompletionStage<?> admission;
 
     private long waitNanos;
@@ -50,11 +50,11 @@ final class LayerChain {
     /** Whether the outcome is a policy's rejection, so that the attempt has changed nothing. */
     private boolean rejected;
 
-    /** What the driver is to do. */
+    /** The driver's next action. */
     enum Step {
-        /** Make an attempt and settle its outcome. */
+        /** Make an attempt, then call {@link #ended}. */
         ATTEMPT,
-        /** Wait for {@link #admission()}, then say how that ended. */
+        /** Wait for {@link #admission()}, then call {@link #admitted} or {@link #rejected}. */
         ADMISSION,
         /** Wait {@link #waitNanos()}, then proceed. */
         WAIT,
@@ -65,9 +65,9 @@ final class LayerChain {
     }
 
     /**
-     * Lays the policies around a call that has begun.
+     * Creates the layers for a call that has begun.
      *
-     * @param tickets what the call was given on its way, by slot; null for nothing
+     * @param tickets the results of the admissions, by slot; null if the call has reached none
      */
     LayerChain(Run run, Way way, long @Nullable [] tickets, @Nullable Attempt body) {
         this.run = run;
@@ -100,7 +100,7 @@ final class LayerChain {
         return layer;
     }
 
-    /** How an attempt is made that goes through all layers. */
+    /** Wraps an attempt in the {@link Layer#within} of all layers. */
     Invoker within(Invoker plain) {
         entered = layers.length - 1;
         Invoker attempt = plain;
@@ -110,12 +110,12 @@ final class LayerChain {
         return attempt;
     }
 
-    /** Whether the first attempt has left policies already, so that only those outside of them are asked. */
+    /** Returns whether the first attempt has already left some policies, so that only the outer ones are consulted. */
     boolean areLeft() {
         return left < layers.length;
     }
 
-    /** What is to be followed in the place of what an attempt returned. */
+    /** Passes the stage of an attempt through {@link Layer#started}, and returns the stage to follow. */
     @Nullable
     Object started(@Nullable Object result) {
         Object followed = result;
@@ -142,7 +142,7 @@ final class LayerChain {
         return waitNanos;
     }
 
-    /** What is to be waited for before the attempt is made. */
+    /** Returns the stage to wait for before the attempt is made. */
     CompletionStage<?> admission() {
         if (admission == null) {
             throw new IllegalStateException("nothing to wait for");
@@ -150,7 +150,7 @@ final class LayerChain {
         return admission;
     }
 
-    /** The first attempt was not made, or threw. */
+    /** Handles a first attempt that threw, was rejected, or took the detour. */
     Step firstFailed(Throwable outcome) {
         if (outcome instanceof Detour) {
             run.prepare();
@@ -166,7 +166,7 @@ final class LayerChain {
         return settle();
     }
 
-    /** The first attempt returned. */
+    /** Handles a first attempt that returned. */
     Step firstReturned(@Nullable Object result) {
         run.succeed(result);
         at = Math.min(stopped, left) - 1;
@@ -176,7 +176,7 @@ final class LayerChain {
         return settle();
     }
 
-    /** An attempt has ended: asks the layers from the innermost outward. */
+    /** Passes the outcome of an attempt to the layers, from the innermost outward. */
     Step ended() {
         at = abandonedBy == NOBODY ? layers.length - 1 : abandonedBy;
         abandonedBy = NOBODY;
@@ -184,7 +184,7 @@ final class LayerChain {
         return settle();
     }
 
-    /** Asks the layers, from the one whose turn it is, outward. */
+    /** Passes the outcome outward, starting at the current layer. */
     Step settle() {
         while (at >= 0) {
             Throwable before = run.failure();
@@ -226,7 +226,7 @@ final class LayerChain {
                 && ofCallersTransaction.test(failure);
     }
 
-    /** The stage that a layer put in place is complete: asks the layers outside it. */
+    /** Continues outward after the stage that a layer supplied has completed. */
     Step answered() {
         Throwable failure = run.failure();
         if (failure != null && replaced != null) {
@@ -257,7 +257,7 @@ final class LayerChain {
         }
     }
 
-    /** The wait is over: lets the attempt pass inward. */
+    /** Admits the next attempt after a delay. */
     Step proceed() {
         if (waitNanos > 0 && run.isStopped()) {
             return interrupted();
@@ -268,7 +268,7 @@ final class LayerChain {
         return admit(at + 1);
     }
 
-    /** Lets the attempt pass layers, from one on inward. */
+    /** Asks the layers for admission, from an index inward. */
     private Step admit(int from) {
         for (at = from; at < layers.length; at++) {
             entered = at - 1;
@@ -299,7 +299,7 @@ final class LayerChain {
         return followed;
     }
 
-    /** By when the next attempt is to end. */
+    /** Returns the earliest deadline of the layers. */
     Deadline deadline() {
         Deadline earliest = Deadline.NONE;
         for (Layer each : layers) {
@@ -308,17 +308,17 @@ final class LayerChain {
         return earliest;
     }
 
-    /** What the layer waited for has come. */
+    /** Continues inward after the current layer's {@link #admission()} has completed. */
     Step admitted() {
         admission = null;
         return admit(at + 1);
     }
 
-    /** The layer whose turn it is does not let the attempt pass. */
+    /** Passes a rejection by the current layer outward. */
     Step rejected(Throwable rejection) {
         if (admission != null) {
             admission = null;
-            // A layer around it may have given up waiting at the moment at which it let the attempt in.
+            // An outer layer may have stopped waiting just as this one admitted the attempt.
             leave(layers[at]);
         }
         run.reject(rejection);
@@ -327,7 +327,7 @@ final class LayerChain {
         return settle();
     }
 
-    /** The wait was interrupted: the outcome goes on outward. */
+    /** Passes the last outcome outward after the delay was interrupted. */
     Step interrupted() {
         layers[at].interrupted();
         at--;
@@ -335,8 +335,8 @@ final class LayerChain {
     }
 
     /**
-     * The caller wants no outcome any more: every layer that has let the call in is told, outward, and the one that is
-     * waited for, since it may be about to.
+     * Handles a cancellation by the caller. Notifies every layer that has admitted the call, from the innermost
+     * outward, and also the one whose admission is pending, since it may be about to grant it.
      */
     void cancelled() {
         run.cancelled();

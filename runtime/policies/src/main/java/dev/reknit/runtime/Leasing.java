@@ -1,11 +1,11 @@
 package dev.reknit.runtime;
 
 /**
- * State of a policy that gives out what has to come back, such as permits.
+ * Policy state that hands out permits, which must be returned.
  *
  * @hidden Internal; not part of the API.
  */
 public interface Leasing {
-    /** How many are out. Exact while no call begins or ends. */
+    /** Returns the number of outstanding permits. Exact while no call begins or ends. */
     int leased();
 }

@@ -15,13 +15,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Annotations that other annotations carry: {@code @Retry @interface RemoteCall {}} means that {@code @RemoteCall} says what
- * {@code @Retry} does, at any depth. An attribute of the one that carries sets that of the carried one
+ * Resolves composed annotations. Given {@code @Retry @interface RemoteCall {}}, {@code @RemoteCall} <i>carries</i>
+ * {@code @Retry}, at any depth. An attribute of the carrier sets an attribute of the carried annotation if
  *
  * <ul>
- *   <li>to which it is led by an {@code @AliasFor}, of Spring or Micronaut;
- *   <li>or that has its name and its type, if only one of those that it carries has;
- *   <li>or whose name it has after that of the policy: {@code retryDelay}.
+ *   <li>an {@code @AliasFor} of Spring or Micronaut names that attribute;
+ *   <li>or it has the same name and type, and only one carried annotation has such an attribute;
+ *   <li>or its name is that of the policy followed by that of the attribute, as in {@code retryDelay}.
  * </ul>
  */
 final class MetaAnnotations {
@@ -29,7 +29,7 @@ final class MetaAnnotations {
 
     private MetaAnnotations() {}
 
-    /** An annotation that an element bears itself, or that another on it carries; null if there is none. */
+    /** Returns an annotation that is on an element, directly or through a carrier; null if there is none. */
     static <A extends Annotation> @Nullable A by(AnnotatedElement element, Class<A> type) {
         A own = element.getDeclaredAnnotation(type);
         return own != null || bearer(element, type) == null
@@ -103,7 +103,7 @@ final class MetaAnnotations {
                 && !annotation.getPackageName().equals(Declared.OURS);
     }
 
-    /** A carried annotation with what the one that carries it says. */
+    /** Returns a carried annotation with the values that its carrier sets. */
     private static Annotation as(Annotation carrier, Annotation carried, Annotation[] all) {
         if (carried.annotationType().getName().startsWith("java.")) {
             return carried;
@@ -119,7 +119,7 @@ final class MetaAnnotations {
         return changes.isEmpty() ? carried : SyntheticAnnotation.of(carried, changes);
     }
 
-    /** The attribute of a carried annotation that one of its carrier sets; null if none. */
+    /** Returns the attribute of a carried annotation that an attribute of its carrier sets; null for none. */
     private static @Nullable String meant(Method attribute, Class<? extends Annotation> carried, Annotation[] all) {
         for (Annotation each : attribute.getDeclaredAnnotations()) {
             if (each.annotationType().getSimpleName().equals(ALIAS)) {

@@ -8,17 +8,17 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The guard of an annotated method for an engine that leads the method's calls here instead of rewriting its code, such
- * as an aspect. Plans, order, configuration, events and numbers are those of a method that Reknit's weaver has woven; a call
- * passes its policies in {@linkplain SharedPath code that all methods share}.
+ * Applies the policies of an annotated method for an engine that intercepts calls instead of rewriting code, such as an
+ * aspect. Plans, order, configuration, events and meters are those of a woven method, but calls pass the policies in
+ * {@linkplain SharedPath code that all methods share}.
  *
- * <p>Policies are looked up when the method is first called. Where they cannot be put together, an error is logged and
- * the method runs unguarded. State ({@link dev.reknit.Checkpointed}) is no policy of calls: {@code
- * state.CheckpointGate} guards it, within an attempt. Safe for use by several threads.
+ * <p>The plan is built at the first call. If that fails, an error is logged and the method runs unguarded.
+ * {@link dev.reknit.Checkpointed} is not a call policy; {@code state.CheckpointGate} applies it within each attempt.
+ * Thread-safe.
  *
- * <p>An aspect has the call as an object, so the class needs no gate. To call the method's code by the name that
- * AspectJ gives it would rely on an accident of its compiler. To enter the method again with a mark on the thread
- * would cost every call something.
+ * <p>An aspect has the call as an object, so the class needs no gate. Calling the body by the name that AspectJ gives
+ * it would depend on a detail of its compiler, and entering the method again with a mark on the thread would slow down
+ * every call.
  *
  * @hidden Internal; not part of the API.
  */
@@ -27,7 +27,7 @@ public final class MethodGuard {
     private final Gate gate;
     private final boolean staged;
 
-    /** Whether the declared result may be anything, so that what is returned has to be looked at. */
+    /** Whether the declared result type is so general that each result has to be checked for deferred work. */
     private final boolean open;
 
     /** Null unless the method is woven. */
@@ -52,9 +52,10 @@ public final class MethodGuard {
     }
 
     /**
-     * The guard of a method; the same policies for every guard of it.
+     * Returns a guard for a method. All guards of one method share its policies.
      *
-     * @param lookup the class that declares the method, or an interface that inherits it; its rights are used for methods that annotations name
+     * @param lookup the class that declares the method, or an interface that inherits it; its access rights are used
+     *     for methods that annotations name
      * @param name the method's name
      * @param type its parameters and its result
      */
@@ -117,10 +118,10 @@ public final class MethodGuard {
     }
 
     /**
-     * Makes a call.
+     * Runs a call through the policies.
      *
-     * @return the result of an attempt, or what a policy answers instead; of a method that returns a stage, a stage
-     * @throws Throwable what the last attempt threw, as the same object, or what a policy throws instead
+     * @return the result of an attempt or of a fallback; a stage if the method returns one
+     * @throws Throwable the exception of the last attempt, unwrapped, or that of a policy
      */
     public @Nullable Object call(Call call) throws Throwable {
         Object self = call.self();

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A method as called on objects of a class: what guards it now, and its numbers. Kept with the class, so whoever looks
- * on from outside must not hold it. Safe for use by several threads.
+ * The current plan and the meters of one method for one receiver class. It lives as long as the class, so a monitor
+ * must not hold it strongly. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -29,7 +29,7 @@ public final class MethodStatus {
         meters.watchOutagesSince(knownSince, environment.clock());
     }
 
-    /** The class of the objects; for a static method, its own. */
+    /** Returns the receiver class; for a static method, the declaring class. */
     public Class<?> bean() {
         return bean;
     }
@@ -39,32 +39,32 @@ public final class MethodStatus {
         return site;
     }
 
-    /** Since when it is known, by the clock of its environment. */
+    /** Returns when the status was created, by the clock of its environment. */
     public long knownSince() {
         return knownSince;
     }
 
-    /** When its calls failed. */
+    /** Returns the record of the periods in which calls failed. */
     public Outages outages() {
         return Objects.requireNonNull(meters.outages());
     }
 
-    /** Its meters; shown once a plan has taken effect. */
+    /** Returns the meters, which exporters see once a plan has taken effect. */
     public MeterSet meters() {
         return meters;
     }
 
-    /** The policies that guard it, outermost first; empty if none does. */
+    /** Returns the names of the policies, outermost first. */
     public List<String> policies() {
         return plan.names();
     }
 
-    /** The method with the values of its policies, and its numbers. */
+    /** Returns a snapshot of the policies' values and of the meters. */
     public GuardedView view() {
         return new GuardedView(bean.getName(), site.member(), plan.views(), meters.values());
     }
 
-    /** A plan takes effect. */
+    /** Records the plan that takes effect. */
     void guardedBy(Plan next) {
         plan = next;
     }

@@ -16,16 +16,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins the {@link Observer}s of the program: its own, and those that each class loader with guarded methods sees, since
- * an application's are not seen by the runtime of an agent, nor by the application beside it.
+ * Starts the {@link Observer}s: the runtime's own, and those of each class loader with guarded methods. Each loader is
+ * searched, because an agent's runtime cannot see an application's observers, nor can another application.
  */
 final class Observers implements Runnable {
     private static final long DELAY_MILLIS = 500;
 
-    /** Held weakly, as all here: the program may unload them. Guarded by itself. */
+    /**
+     * The loaders that were seen. Weak, like the other collections, so that they can be unloaded. Guarded by itself.
+     */
     private static final Set<@Nullable ClassLoader> KNOWN = Collections.newSetFromMap(new WeakHashMap<>());
 
-    /** Those that are still to be asked; guarded by the former. */
+    /** The loaders that have yet to be searched. Guarded by {@link #KNOWN}. */
     private static final List<WeakReference<@Nullable ClassLoader>> AWAITED = new ArrayList<>();
 
     private static final Set<Class<?>> BEGUN =
@@ -34,7 +36,7 @@ final class Observers implements Runnable {
     private Observers() {}
 
     /**
-     * A plan was made; the first time for a class loader, that is asked for observers half a second later.
+     * Schedules a search for observers in half a second, if this is the first plan of its class loader.
      *
      * @param owner the class of the method
      */
@@ -77,7 +79,7 @@ final class Observers implements Runnable {
         }
     }
 
-    /** Those that a class loader sees and that have not begun; others are not even created. */
+    /** Instantiates the observers of a class loader that have not been started. */
     private static List<Observer> further(ClassLoader loader) {
         List<Observer> found = new ArrayList<>();
         Providers<Observer> all = new Providers<>(Observer.class, loader);
@@ -96,7 +98,7 @@ final class Observers implements Runnable {
         }
     }
 
-    /** Each on a thread of its own: one may never return, such as an exporter that sends its numbers in a loop. */
+    /** Starts each on its own thread, because one may never return, such as an exporter that runs in a loop. */
     static void begin(List<Observer> observers, Environment environment) {
         for (Observer each : observers) {
             String name = each.getClass().getName();

@@ -3,13 +3,13 @@ package dev.reknit.runtime;
 import java.util.List;
 
 /**
- * An application opens its packages to one of Reknit's modules; the classes that look into its objects are in several. So what
- * is open to one of them is opened to all.
+ * Opens a package to all of Reknit's modules if the application has opened it to one, because several of them use
+ * reflection on its objects.
  *
  * @hidden Internal; not part of the API.
  */
 public final class OpenPackages {
-    /** The module that brings the others. */
+    /** The aggregator module. */
     private static final String ALL = "dev.reknit.runtime";
 
     private static final Module OWN = OpenPackages.class.getModule();
@@ -17,7 +17,7 @@ public final class OpenPackages {
 
     private OpenPackages() {}
 
-    /** To be called before a class's members are made accessible. Without effect if its package is open to none of the modules. */
+    /** Shares the package of a class, if it is open to any of the modules. Call it before making members accessible. */
     public static void share(Class<?> type) {
         Module application = type.getModule();
         if (!OWN.isNamed() || !application.isNamed()) {
@@ -33,7 +33,10 @@ public final class OpenPackages {
         }
     }
 
-    /** What opens the package of a class, for messages: {@code module app must say "opens com.acme to dev.reknit.runtime"}. */
+    /**
+     * Returns the fix for an inaccessible class, such as {@code module app must declare "opens com.acme to
+     * dev.reknit.runtime"}.
+     */
     public static String cure(Class<?> type) {
         String directive = "opens " + type.getPackageName();
         if (OWN.isNamed()) {

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of one kind that a program has: the runtime's own, and those that a {@link ServiceLoader} finds beside them.
+ * Loads the implementations of a service: the runtime's own, and those that a {@link ServiceLoader} finds.
  *
  * <p>The runtime's own are named in code, here and in {@link Providers}, because a merged jar may lose service files.
  * Each jar of the runtime also lists the classes that are loaded by name in a service file named after this class. That
@@ -35,19 +35,19 @@ public final class Parts {
     private Parts() {}
 
     /**
-     * Finds the parts of a kind. One beside the runtime's own that cannot be made is left out, which is said on the error stream.
+     * Instantiates the implementations of a service. A broken provider is skipped, and reported on stderr.
      *
-     * @param own the names of the runtime's own, without that of its root package, which may have been renamed
-     * @throws IllegalStateException if one of those is not there
+     * @param own the names of the runtime's own, relative to this package, which may have been relocated
+     * @throws IllegalStateException if one of those is missing
      */
     public static <S> List<S> of(Class<S> kind, String... own) {
         return of(kind, null, own);
     }
 
     /**
-     * The same, and behind them those of a part of the program.
+     * The same, followed by the providers of another class loader.
      *
-     * @param loader the class loader of that part; null for none
+     * @param loader null for none
      */
     public static <S> List<S> of(Class<S> kind, @Nullable ClassLoader loader, String... own) {
         List<S> parts = new ArrayList<>();

@@ -5,23 +5,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an environment keeps for each class. Such a value leads to both, so whichever holds it keeps the other alive, and it has to be held by the one that
- * goes first. The system's environment outlives classes: its values are in a {@link ClassValue}. Any other, such as that of a test, holds them itself.
- * Safe for use by several threads.
+ * A value that an environment keeps for each class. The value refers to both, so it must be held by whichever has the
+ * shorter life, or it would keep that one alive. The system environment outlives classes, and stores its values in the
+ * {@link ClassValue}. Any other, such as that of a test, stores them in a map. Thread-safe.
  */
 abstract class PerClass<V> extends ClassValue<V> {
     private final @Nullable Map<Class<?>, V> own;
 
     /**
-     * Creates one without values.
+     * Creates an empty instance.
      *
-     * @param outlivesClasses whether it belongs to the system's environment
+     * @param outlivesClasses whether it belongs to the system environment
      */
     PerClass(boolean outlivesClasses) {
         own = outlivesClasses ? null : new ConcurrentHashMap<>();
     }
 
-    /** As in any {@link ClassValue}, {@link #computeValue} runs without a lock, and the first value that is made counts. */
+    /** As in any {@link ClassValue}, {@link #computeValue} runs without a lock, and the first result wins. */
     @Override
     public final V get(Class<?> type) {
         return own == null ? super.get(type) : held(own, type);

@@ -69,21 +69,17 @@ final class Plan {
         return policies.isEmpty();
     }
 
-    /** What a call passes on its way in, outermost first. */
+    /** Returns the admissions, outermost first. */
     List<Admission> admissions() {
         return admissions;
     }
 
-    /** The slot that the admission of a policy has; -1 if it has none. */
+    /** Returns the slot of a policy's admission; -1 if it has none. */
     int slot(int policy) {
         return slots[policy];
     }
 
-    /**
-     * The counters of policies that no layer was asked about.
-     *
-     * @param from the outermost of them
-     */
+    /** Returns the success counters of the policies from an index inward, for a call that skipped their layers. */
     List<Counter> successes(int from) {
         List<Counter> counters = new ArrayList<>();
         for (Policy each : policies.subList(from, policies.size())) {
@@ -92,14 +88,14 @@ final class Plan {
         return counters;
     }
 
-    /** The plan takes effect. */
+    /** Notifies the policies that the plan takes effect. */
     void activate() {
         for (Policy each : policies) {
             each.activate();
         }
     }
 
-    /** Lays each policy around a call. */
+    /** Creates the layers of one call. */
     Layer[] around(Run run, Way way, long @Nullable [] tickets) {
         Layer[] layers = new Layer[slots.length];
         for (int i = 0; i < layers.length; i++) {
@@ -108,7 +104,7 @@ final class Plan {
         return layers;
     }
 
-    /** Whether it has a policy that has something called with the arguments of an attempt that failed. */
+    /** Returns whether any policy reuses the arguments after a failed attempt: a retry, a failover or a fallback. */
     boolean callsAgain() {
         for (int i = 0; i < policies.size(); i++) {
             if (callsAgain(i)) {
@@ -118,7 +114,7 @@ final class Plan {
         return false;
     }
 
-    /** Returns whether a policy is one of those. */
+    /** Returns whether one policy does. */
     boolean callsAgain(int policy) {
         String name = policies.get(policy).name();
         return name.equals("Retry") || name.equals("Redundant") || name.equals("Fallback");
@@ -129,12 +125,12 @@ final class Plan {
         return encloses;
     }
 
-    /** Whether it has the policy of an annotation. */
+    /** Returns whether the plan has the policy of an annotation, given by its simple name. */
     boolean has(String annotation) {
         return names().contains(annotation);
     }
 
-    /** Its policies with their values, outermost first. */
+    /** Returns the policies with their values, outermost first. */
     List<PolicyView> views() {
         List<PolicyView> views = new ArrayList<>();
         for (String each : names()) {
@@ -148,7 +144,7 @@ final class Plan {
         return List.copyOf(views);
     }
 
-    /** The policies, outermost first. */
+    /** Returns the names of the policies, outermost first. */
     List<String> names() {
         List<String> names = new ArrayList<>();
         for (Policy each : policies) {

@@ -42,7 +42,7 @@ public record PlanContext(Guarded method, Class<?> bean, Environment environment
     }
 
     /**
-     * The numbers of this method on this class; the same ever after.
+     * Returns the meters of this method and class, which outlive its plans.
      *
      * @hidden Internal; not part of the API.
      */
@@ -50,7 +50,7 @@ public record PlanContext(Guarded method, Class<?> bean, Environment environment
         return status().meters();
     }
 
-    /** What is known of this method on this class from outside. */
+    /** Returns the status of this method and class that monitors read. */
     MethodStatus status() {
         return environment.states().method(bean, method, environment);
     }

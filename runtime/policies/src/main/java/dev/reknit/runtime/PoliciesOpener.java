@@ -1,7 +1,7 @@
 package dev.reknit.runtime;
 
 /**
- * Passes on what is open to the module {@code dev.reknit.policies}.
+ * The {@link PackageOpener} of the module {@code dev.reknit.policies}.
  *
  * @hidden Internal; not part of the API.
  */

@@ -31,8 +31,8 @@ public interface Policy {
     Layer around(Run run, long ticket);
 
     /**
-     * The counters that count a call whose first attempt has succeeded and that no {@link Layer} of this policy was asked
-     * about. Such calls are counted once for all policies of a plan.
+     * Returns the counters to increment for a call that succeeds at once, without a {@link Layer} of this policy. Such
+     * calls are counted once for all policies of a plan.
      *
      * @hidden Internal; not part of the API.
      */

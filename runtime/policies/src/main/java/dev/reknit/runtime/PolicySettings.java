@@ -30,7 +30,7 @@ public final class PolicySettings<A extends Annotation> {
     private final Class<A> type;
     private final Map<String, Object> values;
 
-    /** By attribute, then by the name that stands for it there. */
+    /** By attribute, and then by the name that represents the lambda in the annotation. */
     private final Map<String, Map<String, Object>> lambdas;
 
     private PolicySettings(Class<A> type, Map<String, Object> values, Map<String, Map<String, Object>> lambdas) {
@@ -145,7 +145,7 @@ public final class PolicySettings<A extends Annotation> {
     }
 
     /**
-     * As if it had been written.
+     * Returns an annotation with these values.
      *
      * @throws IllegalArgumentException if an attribute without default has no value
      */
@@ -171,13 +171,13 @@ public final class PolicySettings<A extends Annotation> {
         return new PolicySettings<>(type, values, more);
     }
 
-    /** The attribute that a method reference asks for. */
+    /** Returns the name of the attribute that a method reference calls. */
     private String name(Asking<A> attribute) {
         String[] asked = new String[1];
         Object recorder =
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     asked[0] = method.getName();
-                    // Of the type that it returns, whatever that is.
+                    // The default value of the return type.
                     return Array.get(Array.newInstance(method.getReturnType(), 1), 0);
                 });
         attribute.ask(type.cast(recorder));

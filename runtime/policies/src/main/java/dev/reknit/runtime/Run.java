@@ -39,31 +39,34 @@ public final class Run {
     private @Nullable Throwable failure;
     private @Nullable DurableAttempts durableAttempts;
 
-    /** Those of the arguments that can be read once only; null if there is none, or the first attempt was not prepared for another. */
+    /**
+     * The arguments that can be read only once; null if there are none, or they were not {@linkplain #prepare
+     * prepared}.
+     */
     private @Nullable Inputs inputs;
 
-    /** What is called instead of the body; null for the body. */
+    /** The target of further attempts; null for the body. */
     private @Nullable Invoker alternate;
 
-    /** Makes a stage of what an attempt returned. */
+    /** Converts the result of an attempt to a stage; null if no conversion is needed. */
     private @Nullable UnaryOperator<@Nullable Object> staging;
 
-    /** Finds the work that goes on after a value; null where none does. */
+    /** Finds the work that continues after a value; null if there is never any. */
     private @Nullable Function<Object, @Nullable CompletableFuture<?>> rests;
 
-    /** How many calls the durations of this one stand for; 0 if they are not measured. */
+    /** See {@link #timedFor()}. */
     private final int timedFor;
 
     /** The listener that made the call; null if none did. */
     private final @Nullable ListenerFrame causedBy = ListenerFrame.current();
 
-    /** Given with the first event. */
+    /** Assigned when the first event needs it. */
     private volatile long number;
 
-    /** The attempt that was begun last; null unless somebody follows them. */
+    /** The latest attempt; null unless attempts are published. */
     private @Nullable Followed followed;
 
-    /** Whether that has begun and not ended. */
+    /** Whether that attempt is still running. */
     private boolean attempting;
 
     /** Null unless calls are traced. */
@@ -102,15 +105,15 @@ public final class Run {
     private boolean fallback;
     private boolean counted;
 
-    /** An attempt that somebody follows. */
+    /** An attempt whose start and end are published. */
     private record Followed(int attempt, long sinceNanos) {}
 
     /**
-     * Lays the policies around a call that has begun.
+     * Creates the layers for a call that has begun.
      *
-     * @param tickets what the call was given on its way, by slot; null for nothing
-     * @param body what attempts run; null for the {@linkplain Guarded#body() method's own}
-     * @param timedFor how many calls the durations of this one stand for; 0 if they are not measured
+     * @param tickets the results of the admissions, by slot; null if the call has reached none
+     * @param body the code of each attempt; null for the {@linkplain Guarded#body() method's own}
+     * @param timedFor see {@link #timedFor()}
      */
     Run(
             Way way,
@@ -135,7 +138,7 @@ public final class Run {
     }
 
     /**
-     * What the attempts have in common.
+     * Returns the memory that all attempts share.
      *
      * @hidden Internal; not part of the API.
      */
@@ -148,7 +151,7 @@ public final class Run {
         return method;
     }
 
-    /** The object that it was called on; null for a static method. */
+    /** Returns the receiver; null for a static method. */
     public @Nullable Object self() {
         return self;
     }
@@ -193,7 +196,7 @@ public final class Run {
         return method.isIntercepted() ? ((InterceptedMethod) method).isClosed() : Host.hasStopped(self, generation);
     }
 
-    /** The first attempt is about to be made, and there may be others. */
+    /** Prepares the arguments and marks before the first attempt, so that further attempts are possible. */
     void prepare() {
         repeats.detoured();
         if (method.readsOnce()) {
@@ -211,7 +214,7 @@ public final class Run {
         return inputs == null ? null : inputs.rewind();
     }
 
-    /** Whether two attempts at a time would take data from each other. */
+    /** Returns whether an argument can be read only once, so that concurrent attempts would compete for its data. */
     public boolean readsOnce() {
         return method.readsOnce();
     }
@@ -386,7 +389,7 @@ public final class Run {
         alternate = target;
     }
 
-    /** Whether anybody listens to a kind of event. */
+    /** Returns whether any listener wants events of a type. */
     public boolean wants(Class<? extends Event> type) {
         return environment.wants(type);
     }
@@ -402,7 +405,7 @@ public final class Run {
         return causedBy;
     }
 
-    /** The number of this call, by which its events are known. */
+    /** Returns the number that identifies this call in events. */
     synchronized long number() {
         if (number == 0) {
             number = CallNumbers.ofRun(failure);
@@ -410,7 +413,7 @@ public final class Run {
         return number;
     }
 
-    /** The thread of the caller makes another attempt, or the call is over. */
+    /** Records whether the caller's thread makes another attempt of this call, or is finished with it. */
     void attempted(boolean again) {
         Run unused = CallMemory.attempting(again ? this : null);
         if (number != 0 && again) {
@@ -420,7 +423,7 @@ public final class Run {
         }
     }
 
-    /** An attempt is about to be made. */
+    /** Publishes the start of an attempt, if attempts are followed. */
     void attemptBegins() {
         notStarted = false;
         if (environment.isFollowed() && !method.isPooled()) {
@@ -431,7 +434,7 @@ public final class Run {
         }
     }
 
-    /** An attempt has ended, with the outcome that this has. */
+    /** Unbinds the mark of the attempt, and publishes its outcome if attempts are followed. */
     void attemptEnds() {
         if (marked != null) {
             marked.close();
@@ -478,12 +481,11 @@ public final class Run {
         return body instanceof PooledMethod.Call call ? call : null;
     }
 
-    /** The layers around the call. */
     LayerChain layers() {
         return layers;
     }
 
-    /** The call is over: the outcome is the caller's. */
+    /** Makes the outcome final, closes discarded results and counts the call. */
     void end() {
         over = true;
         repeats.end();
@@ -494,7 +496,7 @@ public final class Run {
         count(failure == null);
     }
 
-    /** The caller has cancelled, and what was going on for it has ended. */
+    /** Counts a call that the caller has cancelled, once its work has ended. */
     void cancelled() {
         attemptEnds();
         if (trace != null && !counted) {
@@ -510,7 +512,7 @@ public final class Run {
         }
     }
 
-    /** How the next attempt is made; null if the woven method is to run its body. */
+    /** Returns the invoker of the next attempt; null if the woven method is to run its body itself. */
     @Nullable
     Invoker attempt() {
         Invoker plain = new MarkedAttempt(alternate);
@@ -545,13 +547,13 @@ public final class Run {
         }
     }
 
-    /** Has the work of results begin in a way of its own. */
+    /** Sets how a deferred result is started, and how its remaining work is found. */
     void stageBy(UnaryOperator<@Nullable Object> how, Function<Object, @Nullable CompletableFuture<?>> rest) {
         staging = how;
         rests = rest;
     }
 
-    /** The work that goes on though the attempt has its value, such as the rest of a stream; null if there is none. */
+    /** Returns the work that continues after the current value, such as the rest of a stream; null if there is none. */
     @Nullable
     CompletableFuture<?> rest() {
         return rest(value);
@@ -605,18 +607,18 @@ public final class Run {
         return result;
     }
 
-    /** The caller gets a stage. */
+    /** Records the stage that is returned to the caller. */
     void gives(GuardedStage stage) {
         callersStage = stage;
     }
 
-    /** What stands for this call in stages; null if it gives none. */
+    /** Returns the token by which dependent stages identify this call; null if it returns no stage. */
     @Nullable
     Object origin() {
         return DependentStage.origin(callersStage);
     }
 
-    /** Whether the last attempt gave the stage of a call, or one that was made from it. */
+    /** Returns whether the last attempt returned the stage of a call, or one that depends on it. */
     boolean follows(@Nullable Object call) {
         return call != null && call == attemptOrigin;
     }
@@ -630,9 +632,9 @@ public final class Run {
     }
 
     /**
-     * Makes the attempt that is going on a second time, beside it.
+     * Makes a concurrent copy of the running attempt.
      *
-     * @return what it returned: of an asynchronous method, a stage
+     * @return its result, which is a stage for an asynchronous method
      * @hidden Internal; not part of the API.
      */
     public @Nullable Object again() throws Throwable {

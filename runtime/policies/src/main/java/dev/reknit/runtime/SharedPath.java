@@ -8,20 +8,19 @@ import dev.reknit.runtime.internal.UnguardedFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The path of calls that have no code of their own in a woven method, those of a {@link Guard} and of a {@link
- * MethodGuard}: what {@link Gate} describes, but one code for all of them.
+ * The equivalent of a woven wrapper (see {@link Gate}) for calls that have none: those of a {@link Guard} and of a
+ * {@link MethodGuard}.
  *
- * <p>Slots are eight variables with a call site each, not a loop: an array of tickets would be allocated, and a
- * loop has one profile for all policies.
+ * <p>Each of the eight slots has its own variable and call site. An array of tickets would be allocated, and a loop
+ * would have one JIT profile for all policies.
  */
 final class SharedPath {
     private SharedPath() {}
 
     /**
-     * Makes a call, the slots with a variable and a call site for each, since an array would be allocated, and a loop would
-     * be compiled for every policy at once.
+     * Runs a call through the admissions and its first attempt.
      *
-     * @param staged whether the body gives a stage
+     * @param staged whether the body returns a stage
      */
     static @Nullable Object call(
             Gate gate, Way way, boolean staged, @Nullable Object self, @Nullable Object key, Attempt body)
@@ -70,9 +69,9 @@ final class SharedPath {
     }
 
     /**
-     * Goes on after a first attempt that threw, or was not made.
+     * Continues after a first attempt that threw or was not made.
      *
-     * @param tickets by slot; null if the call has not come to any
+     * @param tickets by slot; null if the call has reached no admission
      */
     static @Nullable Object failed(
             Gate gate,
@@ -95,7 +94,7 @@ final class SharedPath {
         return staged ? new StageDriver(run).failed(failure) : others(CallDriver.failed(run, failure), body);
     }
 
-    /** Goes on after a first attempt that returned. As {@link #failed}. */
+    /** Continues after a first attempt that returned; see {@link #failed}. */
     static @Nullable Object returned(
             Way way,
             boolean staged,
@@ -112,7 +111,7 @@ final class SharedPath {
         return staged ? new StageDriver(run).follow(result) : others(CallDriver.returned(run, result), body);
     }
 
-    /** Makes the attempts that a run wants. */
+    /** Makes further attempts until the run is over. */
     private static @Nullable Object others(Run begun, Attempt body) throws Throwable {
         Run run = begun;
         while (!run.isOver()) {

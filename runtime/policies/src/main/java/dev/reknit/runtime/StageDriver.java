@@ -8,9 +8,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives a {@link Run} whose attempts are stages. No thread waits: each attempt, and each wait,
- * goes on where the one before ended. At any moment one thread drives; the hand-over is by the
- * completion of a stage or the start of a scheduled task.
+ * Drives an asynchronous {@link Run}. No thread blocks: each step runs on the thread that completed the previous one.
+ * Only one thread drives at a time; it hands over by the completion of a stage or the start of a scheduled task.
  */
 final class StageDriver {
     private final Run run;
@@ -24,7 +23,7 @@ final class StageDriver {
         run.gives(result);
     }
 
-    /** Follows the stage of the first attempt. */
+    /** Waits for the stage of the first attempt, and returns the caller's stage. */
     CompletableFuture<Object> follow(@Nullable Object stage) {
         if (layers.areLeft() && stage instanceof CompletableFuture<?> complete) {
             go(layers.firstReturned(complete.join()));
@@ -39,7 +38,7 @@ final class StageDriver {
         return result;
     }
 
-    /** Goes on after a first attempt that threw, or was not made. */
+    /** Continues after a first attempt that threw or was not made. */
     CompletableFuture<Object> failed(Throwable failure) {
         go(layers.firstFailed(failure));
         if (Interrupts.isReportedBy(failure)) {
@@ -48,7 +47,7 @@ final class StageDriver {
         return result;
     }
 
-    /** Goes on as far as it can; null means that somebody else will go on later. */
+    /** Runs steps until one has to wait. A null step means that a callback will continue. */
     private void go(@Nullable Step first) {
         Step step = first;
         while (step != null) {
@@ -134,9 +133,9 @@ final class StageDriver {
     }
 
     /**
-     * Takes the outcome of a stage: now if it has one, else when it has.
+     * Takes the outcome of a stage, now if it is complete and otherwise by a callback.
      *
-     * @param attempt whether it is an attempt; else a layer put it in place
+     * @param attempt true for the stage of an attempt; false for one that a layer has supplied
      */
     private @Nullable Step await(@Nullable Object candidate, boolean attempt) {
         if (!(candidate instanceof CompletionStage<?> stage)) {

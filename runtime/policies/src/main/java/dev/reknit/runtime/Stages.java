@@ -8,14 +8,14 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has to be minded about stages of whatever library.
+ * Operations on stages that also work for those of other libraries.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Stages {
     private Stages() {}
 
-    /** Cancels a stage; null is none. One that cannot be cancelled runs to its end, unheard. */
+    /** Cancels a stage, which may be null. One that cannot be cancelled keeps running, and its outcome is ignored. */
     public static void cancel(@Nullable CompletionStage<?> stage, boolean mayInterruptIfRunning) {
         if (stage == null) {
             return;
@@ -23,7 +23,7 @@ public final class Stages {
         try {
             stage.toCompletableFuture().cancel(mayInterruptIfRunning);
         } catch (UnsupportedOperationException notAFuture) {
-            // The contract of a stage allows that.
+            // The contract of CompletionStage allows this.
         }
     }
 
@@ -42,13 +42,13 @@ public final class Stages {
         }
     }
 
-    /** Completes a stage that its maker has not completed yet, if that is possible; null is none. */
+    /** Completes a stage from outside, if it supports that. Ignores null. */
     static void complete(@Nullable CompletionStage<?> stage, @Nullable Object value) {
         if (stage instanceof CompletableFuture<?> future) {
             try {
                 completable(future).complete(value);
             } catch (UnsupportedOperationException minimal) {
-                // It runs to its end, unheard.
+                // It keeps running, and its outcome is ignored.
             }
         }
     }
@@ -59,17 +59,17 @@ public final class Stages {
             try {
                 future.completeExceptionally(failure);
             } catch (UnsupportedOperationException minimal) {
-                // It runs to its end, unheard.
+                // It keeps running, and its outcome is ignored.
             }
         }
     }
 
-    @SuppressWarnings("unchecked") // the value comes from a caller to whom the stage was of its own type
+    @SuppressWarnings("unchecked") // The caller saw the stage with the type of this value.
     private static CompletableFuture<@Nullable Object> completable(CompletableFuture<?> future) {
         return (CompletableFuture<@Nullable Object>) future;
     }
 
-    /** The failure of a stage as it was thrown: a stage that depends on another reports that one's failure wrapped. */
+    /** Returns a failure as it was thrown, without the wrapper that a dependent stage adds. */
     public static Throwable unwrapped(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }

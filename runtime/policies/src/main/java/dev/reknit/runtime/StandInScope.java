@@ -4,12 +4,11 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 
 /**
- * Has what stands in for a checkpointed method be rolled back as the method is. The module for state has the one there
- * is.
+ * Rolls back a failed alternate of a checkpointed method, like the method itself. The state module implements it.
  *
  * @hidden Internal; not part of the API.
  */
 public interface StandInScope {
-    /** The same call, within a scope of a method. */
+    /** Returns an invoker that runs the alternate in a checkpoint scope of the method. */
     Invoker around(MethodHandles.Lookup lookup, Method method, Invoker standIn);
 }

@@ -17,13 +17,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of policies that outlives a plan: breakers, permits, windows. State of a method is kept {@linkplain PerClass
- * for its class}; named state stays. Safe for use by several threads.
+ * The state of policies that outlives a plan: breakers, permits, windows. The state of a method lives
+ * {@linkplain PerClass as long as its class}, and named state as long as the environment. Thread-safe.
  *
  * @apiNote SPI, for authors of extensions.
  */
 public final class States {
-    /** No class has so many guards on purpose. */
+    /** Each multiple of this many guards in one class is reported as a likely leak. */
     private static final int MANY = 1_000;
 
     /** The states of fields and stores, which last as long as their objects. */
@@ -35,9 +35,9 @@ public final class States {
     private final List<WeakReference<Class<?>>> classes = new CopyOnWriteArrayList<>();
 
     /**
-     * Creates one without states.
+     * Creates an empty instance.
      *
-     * @param isSystem whether it is that of the system's environment
+     * @param isSystem whether it belongs to the system environment
      */
     States(boolean isSystem) {
         lasting = new Table(isSystem);
@@ -64,7 +64,7 @@ public final class States {
         }
     }
 
-    /** Gives plans that are made from now on other breakers, limits and budgets, and returns the previous ones. */
+    /** Replaces the breakers, limits and budgets for future plans, and returns the previous ones. */
     Table switchTo(Table next) {
         Table previous = ofPolicies;
         ofPolicies = next;
@@ -121,7 +121,7 @@ public final class States {
         return of(lasting, field.owner(), field.member(), type, make);
     }
 
-    /** Apart from the other states, because these ask for it while they are made. */
+    /** Returns the status of a method. It has its own map, because other states request it while they are created. */
     MethodStatus method(Class<?> bean, Guarded method, Environment environment) {
         Map<String, MethodStatus> known = methods.get(bean);
         if (known.isEmpty()) {
@@ -141,7 +141,7 @@ public final class States {
     }
 
     /**
-     * All methods that have had a plan.
+     * Returns all methods that have had a plan.
      *
      * @hidden Internal; not part of the API.
      */
@@ -224,7 +224,7 @@ public final class States {
     }
 
     /**
-     * All states that have given something out which has not come back.
+     * Returns the states with outstanding permits or leases.
      *
      * @hidden Internal; not part of the API.
      */
@@ -238,7 +238,7 @@ public final class States {
         return found;
     }
 
-    /** All states that can be managed from outside, those of classes first. */
+    /** Returns the management beans of all states, those of classes first. */
     public List<Entry<Managed>> managed() {
         List<Entry<Managed>> found = new ArrayList<>();
         for (WeakReference<Class<?>> each : classes) {

@@ -8,13 +8,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls that came by {@code super}: where the class of an object overrides a method, a call of that method is part of
- * a call that may be guarded itself. A policy that the override bears, too, is left to it, or three attempts of three
- * attempts would be nine, and a breaker would count each failure twice. What a {@linkplain GeneratedClasses container
- * made} overrides only to pass calls on: it is not woven, and guards nothing.
+ * Avoids guarding a call twice when an override calls {@code super}. If the receiver's class overrides a method and has
+ * the same policy on it, only the override applies that policy. Otherwise three attempts would become nine, and a
+ * breaker would count each failure twice. Overrides in {@linkplain GeneratedClasses generated classes} do not count,
+ * because they are not woven.
  *
- * <p>A call of {@code super.fetch()} from another method than {@code fetch} is taken for such a call, too: to tell
- * them apart would cost every call something.
+ * <p>A call of {@code super.fetch()} from a method other than {@code fetch} is treated in the same way, because
+ * distinguishing the two would slow down every call.
  */
 final class SuperCalls {
     private static final int NEVER_OVERRIDDEN = Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL;
@@ -27,9 +27,9 @@ final class SuperCalls {
     }
 
     /**
-     * The names of the policies that are left to overrides.
+     * Returns the names of the policies that overrides apply instead of the method.
      *
-     * @param type the class of the object
+     * @param type the receiver class
      */
     static Set<String> leftToOverrides(Method method, Class<?> type) {
         if ((method.getModifiers() & NEVER_OVERRIDDEN) != 0) {
@@ -62,7 +62,7 @@ final class SuperCalls {
         }
     }
 
-    /** An override of a class that nobody wove bears what it inherits in vain. */
+    /** An override in an unwoven class applies none of its annotations. */
     private static boolean isWoven(Method override) {
         Class<?> owner = override.getDeclaringClass();
         for (Method each : owner.getDeclaredMethods()) {

@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The interfaces of a class, and which of the methods above it a method implements. */
+/** Finds the interfaces of a class and the methods that a method implements, with type variables resolved. */
 final class Supertypes {
-    /** What type variables of the classes above stand for. */
+    /** The type arguments of all supertypes. */
     private final Map<TypeVariable<?>, Type> bound = new HashMap<>();
 
     private Supertypes(Class<?> heir) {
@@ -43,8 +43,7 @@ final class Supertypes {
     }
 
     /**
-     * The method of a supertype that a method implements: an abstract one of a class, any of an interface; empty if there
-     * is none.
+     * Returns the method of a supertype that a method implements: an abstract one of a class, or any of an interface.
      */
     static Optional<Method> implemented(Method method, Class<?> above) {
         for (Method each : above.getDeclaredMethods()) {
@@ -62,7 +61,7 @@ final class Supertypes {
         return Optional.empty();
     }
 
-    /** The types of a method's parameters as a class has them that inherits it: type variables are what it says they are. */
+    /** Returns the parameter types of a method as a member of a subclass, with that class's type arguments. */
     static Class<?>[] parameters(Method method, Class<?> heir) {
         Class<?>[] erased = method.getParameterTypes();
         if (method.getDeclaringClass() == heir || method.getDeclaringClass().getTypeParameters().length == 0) {
@@ -76,7 +75,7 @@ final class Supertypes {
         return erased;
     }
 
-    /** The type of a method's result. As {@link #parameters}. */
+    /** Returns the result type in the same way. */
     static Class<?> result(Method method, Class<?> heir) {
         return new Supertypes(heir).erased(method.getGenericReturnType(), method.getReturnType());
     }
@@ -109,7 +108,7 @@ final class Supertypes {
         return erased == null ? otherwise : erased;
     }
 
-    /** The class that a type is at run time; a variable stands for another at most as often as there are variables. */
+    /** Returns the erasure of a type. The steps limit how many variables are followed, since they may form a cycle. */
     private @Nullable Class<?> erased(Type type, int steps) {
         if (type instanceof Class<?> plain) {
             return plain;

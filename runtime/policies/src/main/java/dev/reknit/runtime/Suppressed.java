@@ -1,7 +1,7 @@
 package dev.reknit.runtime;
 
 /**
- * Attaches failures to a failure, within bounds: exceptions may be shared and live long.
+ * Adds suppressed exceptions up to a limit, because an exception may be shared and long-lived.
  *
  * @hidden Internal; not part of the API.
  */
@@ -12,7 +12,8 @@ public final class Suppressed {
     private Suppressed() {}
 
     /**
-     * Attaches a failure to another, unless it is the same, is attached or is its cause already, or there are {@link #LIMIT}.
+     * Adds an earlier failure to another, unless they are the same, one is the other's cause, it was added before, or
+     * the {@link #LIMIT} is reached.
      */
     public static void add(Throwable to, Throwable earlier) {
         if (to == earlier || to.getCause() == earlier || earlier.getCause() == to) {

@@ -11,23 +11,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way that calls of a method take which are made on objects of one class: its plan, and what each call passes on
- * its way in, laid out for woven code. Immutable; a changed configuration makes new ways, and a call that has begun
- * keeps the one it took.
+ * The resolved policy chain of one method for one receiver class: its plan, and the admissions as fields that woven
+ * code reads. Immutable. A change of the configuration creates new ways, and a running call keeps its own.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class Way {
-    /** How many policies of a method woven code can ask; where a plan has more, every call takes the detour. */
+    /** How many admissions woven code can call. If a plan has more, every call takes the detour. */
     public static final int SLOTS = 8;
 
-    /** Of no class: has calls look for theirs. */
+    /** A placeholder that matches no receiver, and so forces a lookup. */
     static final Way UNKNOWN = new Way(Gate.class);
 
-    /** What a call passes first: the outermost policy that has an admission, or nothing. */
+    /** The outermost admission; {@link Admission#NONE} if there is none. */
     public final Admission slot0;
 
-    /** What a call passes after the slot before; and so on. */
+    /** The next admission inward; likewise for the following slots. */
     public final Admission slot1;
 
     @SuppressWarnings("MissingJavadoc")
@@ -48,7 +47,7 @@ public final class Way {
     @SuppressWarnings("MissingJavadoc")
     public final Admission slot7;
 
-    /** The class of the objects; null for a static method. */
+    /** The receiver class; null for a static method. */
     final @Nullable Class<?> type;
 
     private final @Nullable Guarded method;
@@ -57,32 +56,32 @@ public final class Way {
     private final int slots;
     private final @Nullable InvocationMeters invocations;
 
-    /** Counts calls that succeed at once; null if nobody wants to know. */
+    /** Counts calls that succeed at once; null if they are not counted. */
     private final @Nullable SuccessCount successes;
 
-    /** What makes the calls of a method whose result does its work later; null where that is done when the method returns. */
+    /** The adapter for a result that does its work later; null for other results. */
     private final @Nullable DeferredResult<?> deferred;
 
-    /** For the answers of those. */
+    /** The way without policies, for the result that the adapter returns. */
     private final @Nullable Way unguarded;
 
     private final boolean detours;
     private final boolean quiet;
     private final boolean closeableValues;
 
-    /** Whether every call has a run, so that each attempt can be told of. */
+    /** Whether every call gets a run, so that each attempt can be published. */
     private final boolean followed;
 
-    /** Of the same plan, where every call is counted; made when it is first needed, by whichever thread. */
+    /** The variant that counts every call. Created on first use; a race only creates it twice. */
     private volatile @Nullable Way counted;
 
-    /** Of the same plan, where every attempt is followed. As above. */
+    /** The variant that publishes every attempt; created in the same way. */
     private volatile @Nullable Way ofFollowed;
 
     /** Null unless first attempts need a mark. */
     private final @Nullable FirstAttempts firstAttempts;
 
-    /** Of the same plan, where they have one. As above. */
+    /** The variant that marks first attempts; created in the same way. */
     private volatile @Nullable Way marked;
 
     private Way(Class<?> type) {
@@ -90,9 +89,9 @@ public final class Way {
     }
 
     /**
-     * Lays a way out.
+     * Creates a way.
      *
-     * @param method the method; null if it cannot be looked at, the plan is empty then
+     * @param method null if reflection on it failed; the plan is then empty
      * @param slots how many slots the woven code has
      */
     Way(@Nullable Class<?> type, @Nullable Guarded method, Environment environment, Plan plan, int slots) {
@@ -179,7 +178,7 @@ public final class Way {
                         meters(type, method, environment).sampling(environment.clock()::nanoTime));
     }
 
-    /** The way of the same plan for calls of which its environment wants to know as much as it does now. */
+    /** Returns the variant that marks, counts or publishes attempts as the environment currently requires. */
     Way asWanted() {
         if (method == null || invocations == null) {
             return this;
@@ -233,7 +232,7 @@ public final class Way {
         return known;
     }
 
-    /** Whether it is what {@link #asWanted} gives. */
+    /** Returns whether {@link #asWanted} would return this variant. */
     boolean isAsWanted() {
         return plan.isEmpty()
                 || (!lacksMarks()
@@ -247,8 +246,8 @@ public final class Way {
     }
 
     /**
-     * The first attempt of a call has succeeded, and there was no policy to be asked. Called by woven code that has no
-     * slots; where there are some, the outermost admission counts.
+     * Records that the first attempt of a call has succeeded. Called by woven code without slots; otherwise the
+     * outermost admission records it.
      */
     public void succeeded() {
         if (successes != null) {
@@ -259,19 +258,19 @@ public final class Way {
         }
     }
 
-    /** A call has ended. */
+    /** Counts a finished call. */
     void ended(boolean value, boolean fallback) {
         if (invocations != null) {
             invocations.ended(value, fallback);
         }
     }
 
-    /** Whether woven code has too few slots for the plan, or may not take it by itself. */
+    /** Returns whether every call needs a {@link Run}, for instance because the woven code has too few slots. */
     boolean detours() {
         return detours;
     }
 
-    /** Whether a call that succeeds at once concerns no policy. */
+    /** Returns whether a call that succeeds at once needs no action. */
     boolean isQuiet() {
         return quiet;
     }
@@ -282,7 +281,7 @@ public final class Way {
         return deferred;
     }
 
-    /** The same without policies. */
+    /** Returns the variant without policies. */
     Way unguarded() {
         return unguarded == null ? this : unguarded;
     }
@@ -299,7 +298,7 @@ public final class Way {
         return environment;
     }
 
-    /** The method; only to be asked where the plan is not empty. */
+    /** Returns the method; call it only if the plan is not empty. */
     Guarded method() {
         if (method == null) {
             throw new IllegalStateException("a method that cannot be looked at has no plan");
@@ -308,9 +307,9 @@ public final class Way {
     }
 
     /**
-     * The ticket that a policy of the plan has given.
+     * Returns the ticket that a policy of the plan has issued.
      *
-     * @param tickets by slot; null if the call has not come to any
+     * @param tickets by slot; null if the call has reached no admission
      */
     long ticket(int policy, long @Nullable [] tickets) {
         int slot = plan.slot(policy);
@@ -325,7 +324,7 @@ public final class Way {
         return ticket == CountedAdmission.COUNTED ? Admission.QUIET : ticket;
     }
 
-    /** A call that has come to policies ends without a run: there is no room for one. Leaves what can be left so. */
+    /** Releases the tickets of a call that cannot get a run, because the stack or the heap is exhausted. */
     void leave(long[] tickets, @Nullable Object self, @Nullable Object[] arguments) {
         List<Admission> passed = plan.admissions();
         int parameter = method == null ? -1 : method.keyParameter();

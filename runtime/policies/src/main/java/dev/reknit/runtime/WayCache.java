@@ -16,10 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The ways of one method in one environment, by the class of the object. Made when they are first taken. Safe for use
- * by several threads.
- */
+/** The ways of one method in one environment, by receiver class. Each is built on first use. Thread-safe. */
 final class WayCache {
     /** The plan of a way whose set-up failed and will be retried. */
     private static final Plan FAILED = new Plan(List.of(), Classification.DEFAULT);
@@ -37,7 +34,7 @@ final class WayCache {
     private final List<WeakReference<Class<?>>> classes = new CopyOnWriteArrayList<>();
     private volatile @Nullable Way ofStatic;
 
-    /** Plans that were made before these ways were taken; each is removed when its way is laid. */
+    /** Plans that {@link #renewed} has built in advance; each is removed when its way is created. */
     private final Map<Class<?>, Plan> prepared = new ConcurrentHashMap<>();
 
     private final PerClass<Way> byClass;
@@ -61,7 +58,7 @@ final class WayCache {
     }
 
     /**
-     * Ways of a method.
+     * Creates an empty cache.
      *
      * @param slots how many slots the woven code has
      */
@@ -74,7 +71,7 @@ final class WayCache {
         return way.plan() == FAILED;
     }
 
-    /** The way for objects of a class; for a static method, null. */
+    /** Returns the way for a receiver class, which is null for a static method. */
     Way of(@Nullable Class<?> type) {
         Way known = type == null ? ofStatic : byClass.get(type);
         if (known != null && !(isFailed(known) && failures().isRetryDue())) {
@@ -128,7 +125,7 @@ final class WayCache {
         }
     }
 
-    /** The plan as configured or, where that is not allowed, which is told as an event, as written. */
+    /** Builds the plan as configured. If a setting is invalid, reports that and uses the annotations as written. */
     private Plan link(Guarded target, @Nullable Class<?> type) {
         Class<?> bean = target.bean(type);
         Overrides configured = configured(target, type, environment);
@@ -142,7 +139,7 @@ final class WayCache {
             }
             Plan written = PlanBuilder.link(target, type, environment, Overrides.none(target.method(), bean));
             try {
-                // The cause may have passed meanwhile, and have had nothing to do with the configuration.
+                // The failure may have been transient, and unrelated to the configuration.
                 return PlanBuilder.link(target, type, environment, configured(target, type, environment));
             } catch (Exception | LinkageError again) {
                 environment.configuration().rejected(target.site(), configured, failure);
@@ -164,10 +161,10 @@ final class WayCache {
     }
 
     /**
-     * New ways for the classes that have one, as the configuration is now. Either all plans take effect or none.
+     * Rebuilds the existing ways from the current configuration. Either all new plans take effect, or none.
      *
-     * @param concerned whether the plan of a method on objects of a class is to be made anew
-     * @return these if there is nothing to be made anew, or a plan cannot be made, which is told as an event
+     * @param concerned selects the targets that a change affects
+     * @return this cache if none is affected, or if a plan is invalid, which is reported as an event
      */
     WayCache renewed(Predicate<Target> concerned) {
         List<@Nullable Class<?>> known = known();
@@ -194,7 +191,7 @@ final class WayCache {
         return method.isPresent() && concerned.test(method.get().configuredAs(type));
     }
 
-    /** What stands for a class among {@link #prepared}; for that of a static method, this. */
+    /** Returns the key in {@link #prepared}; this class stands for a static method. */
     private static Class<?> key(@Nullable Class<?> type) {
         return type == null ? WayCache.class : type;
     }

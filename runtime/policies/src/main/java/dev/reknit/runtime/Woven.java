@@ -15,8 +15,8 @@ import java.lang.annotation.Target;
 @Target(ElementType.TYPE)
 public @interface Woven {
     /**
-     * The rules that had a part in it, and in what; in a form that is the weaver's own. A build looks only at classes that changed, and reads from here
-     * what it reports on the others.
+     * The rules that applied to the class, in the weaver's own format. An incremental build reads them to report on
+     * unchanged classes.
      */
     String[] rules() default {};
 }
