@@ -1,5 +1,6 @@
 /**
- * One class for each command, with its options. {@link dev.reknit.cli.command.ListCommand} is a short example.
+ * One class for each command, with its options. Start reading at {@link dev.reknit.cli.command.ListCommand}, a short
+ * example.
  */
 @NullMarked
 package dev.reknit.cli.command;

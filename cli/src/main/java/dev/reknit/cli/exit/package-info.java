@@ -1,5 +1,6 @@
 /**
- * How a command ends: {@link dev.reknit.cli.exit.ExitCode}, and the message of a failure.
+ * How a command ends: its exit code, and the message of a failure. Start reading at
+ * {@link dev.reknit.cli.exit.ExitCode}.
  */
 @NullMarked
 package dev.reknit.cli.exit;

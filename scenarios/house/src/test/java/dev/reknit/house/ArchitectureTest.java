@@ -6,14 +6,21 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +57,49 @@ class ArchitectureTest {
 
     private static final String RUNTIME = "dev.reknit.runtime.";
     private static final String WITH_SUBPACKAGES = "durable|journal";
+
+    private static final String DURABLE = RUNTIME + "durable";
+
+    /** From the bottom to the top. The optional features share a layer; the root, "", has the API and the gates. */
+    private static final List<String> DURABLE_LAYERS = List.of(
+            "pack",
+            "format",
+            "history",
+            "context",
+            "changes",
+            "commit",
+            "checkpoint",
+            "lifecycle",
+            "backup commands compaction monitor outbox replica restore shared",
+            "registry",
+            "");
+
+    private static final String ACYCLIC =
+            "dev[.]reknit[.](runtime[.](atomic|durable|encoding|journal)|cli|cluster|jdbc)[.].*";
+
+    /** The only exceptions: released classes, which must keep their names. Each counts as a class of a subpackage. */
+    private static final Map<String, String> RELEASED_ELSEWHERE = Stream.of(
+                    releasedIn(
+                            DURABLE,
+                            "pack: Identity CheckpointHeader",
+                            "history: StoreBackups$Moment",
+                            "context: CheckpointStatus$Written",
+                            "lifecycle: ReadGate",
+                            "backup: Backups BackupSchedule BackupTarget StoreBackups StoreRestore",
+                            "backup: DurableCopyAudit LostObjects",
+                            "monitor: CheckpointStatus StoreMXBean",
+                            "outbox: Outbox Delivery Delivered",
+                            "replica: ReplicaEvent",
+                            "restore: RestorePoint RestorePoints$Restored"),
+                    releasedIn(
+                            RUNTIME + "journal",
+                            "records: CommitRecord Declaration LoggedPart RecordType Region UnitRecord",
+                            "records: JournaledMethod JournaledMethods",
+                            "commands: Journal JournalGate JournalOwner EffectLogging Identities OrderedCalls",
+                            "commands: NewCollectors Recorded SameInputs WorkflowBody"),
+                    releasedIn("dev.reknit.cluster", "internal.protocol: ClusterCode ClusterEvent"))
+            .flatMap(Function.identity())
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
 
     private static final String[] JDK_AND_NULLNESS = {"java..", "org.jspecify.annotations"};
 
@@ -371,6 +421,73 @@ class ArchitectureTest {
                 .check(HOUSE));
     }
 
+    @Test
+    void packagesOfTheDurableCoreAndItsClients_haveNoCycles() {
+        slices().assignedFrom(new SliceAssignment() {
+                    @Override
+                    public SliceIdentifier getIdentifierOf(JavaClass type) {
+                        return type.getName().matches(ACYCLIC)
+                                ? SliceIdentifier.of(placeOf(type))
+                                : SliceIdentifier.ignore();
+                    }
+
+                    @Override
+                    public String getDescription() {
+                        return "single packages";
+                    }
+                })
+                .should()
+                .beFreeOfCycles()
+                .check(HOUSE);
+    }
+
+    @Test
+    void durableCore_usesLowerLayersOnly() {
+        Map<String, Integer> layers = new TreeMap<>();
+        for (int i = 0; i < DURABLE_LAYERS.size(); i++) {
+            for (String each : DURABLE_LAYERS.get(i).split(" ", -1)) {
+                layers.put(each.isEmpty() ? DURABLE : DURABLE + "." + each, i);
+            }
+        }
+        List<JavaClass> core = HOUSE.stream()
+                .filter(each -> each.getName().startsWith(DURABLE + "."))
+                .toList();
+        assertThat(core.stream().map(ArchitectureTest::placeOf).distinct())
+                .containsExactlyInAnyOrderElementsOf(layers.keySet());
+        assertThat(core.stream()
+                        .flatMap(each -> each.getDirectDependenciesFromSelf().stream())
+                        .filter(each -> layers.getOrDefault(placeOf(each.getTargetClass()), -1)
+                                > layers.getOrDefault(placeOf(each.getOriginClass()), -1))
+                        .map(Dependency::getDescription))
+                .as("references to a higher layer")
+                .isEmpty();
+    }
+
+    @Test
+    void classesOutsideTheirPackage_areReleased() throws IOException {
+        assertThat(Files.readAllLines(House.root().resolve("api/types.txt")).stream()
+                        .map(line -> line.substring(line.indexOf(' ') + 1)))
+                .containsAll(RELEASED_ELSEWHERE.keySet().stream()
+                        .map(each -> each.split("[$]", -1)[0])
+                        .toList());
+    }
+
+    /** Returns the package that a class belongs to, which is its own unless it was released in another. */
+    private static String placeOf(JavaClass type) {
+        JavaClass element = type.getBaseComponentType();
+        String outermost = element.getName().split("[$]", -1)[0];
+        return RELEASED_ELSEWHERE.getOrDefault(
+                element.getName(), RELEASED_ELSEWHERE.getOrDefault(outermost, element.getPackageName()));
+    }
+
+    /** Takes rows of the form {@code subpackage: Class Class}. */
+    private static Stream<Map.Entry<String, String>> releasedIn(String parent, String... rows) {
+        return Stream.of(rows)
+                .map(row -> row.split(":? ", -1))
+                .flatMap(words ->
+                        Stream.of(words).skip(1).map(name -> Map.entry(parent + "." + name, parent + "." + words[0])));
+    }
+
     /** Some classes of command logging were released in the package {@code journal}, and have to stay there. */
     @Test
     void redoPath_doesNotUseCommandLogging() {
@@ -382,17 +499,6 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .haveNameMatching(RUNTIME
                         + "(.*[.]commands[.].*|journal.(Journal|Identities|OrderedCalls|Recorded|Replay.*|SameInputs))")
-                .check(HOUSE);
-    }
-
-    @Test
-    void restore_isNotUsedToSaveOrRecover() {
-        noClasses()
-                .that()
-                .haveNameMatching(RUNTIME + "durable.(changes|checkpoint|commands|commit|lifecycle|replica)[.].*")
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage(RUNTIME + "durable.restore")
                 .check(HOUSE);
     }
 

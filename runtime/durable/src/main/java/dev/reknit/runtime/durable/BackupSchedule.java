@@ -6,6 +6,7 @@ import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.backup.Retention;
 import dev.reknit.runtime.backup.Throttle;
+import dev.reknit.runtime.durable.backup.KnownRepository;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.LocationException;

@@ -1,7 +1,7 @@
 /**
- * Objects that outlive their process: what {@link dev.reknit.Checkpointed} on a class means. Start reading at {@link
- * dev.reknit.runtime.durable.DurableGate}, the constant of such a class. This package has the API and the gates; the
- * implementation is in its subpackages, which are not exported.
+ * Objects that outlive their process: the meaning of {@link dev.reknit.Checkpointed} on a class. This package has the
+ * API, the gates, and internal classes that were released here. The implementation is in layered subpackages, which are
+ * not exported. Start reading at {@link dev.reknit.runtime.durable.DurableGate}.
  */
 @NullMarked
 package dev.reknit.runtime.durable;

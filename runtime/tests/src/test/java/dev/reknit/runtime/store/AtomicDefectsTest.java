@@ -42,7 +42,7 @@ class AtomicDefectsTest {
 
     static final List<Defect> OF_RECOVERY = List.of(
             defect("what is not decided counts", "LoggedObject", "checkpointed", "ofUnit", SKIPPED),
-            defect("decisions are cut off before all know them", "DurableStore", "pruneLog", "carry", SKIPPED));
+            defect("decisions are cut off before all know them", "DurableStore", "pruneJournal", "carry", SKIPPED));
 
     static final List<Defect> OF_SEVERAL = Sampled.of(List.of(
             defect("told before the decision is safe", "AtomicUnit", "finish", "awaitDecision", SKIPPED),

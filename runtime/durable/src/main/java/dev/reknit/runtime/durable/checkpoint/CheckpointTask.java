@@ -353,8 +353,7 @@ final class CheckpointTask {
         if (reason != CheckpointReason.SHUTDOWN) {
             object.lock().lock();
         } else if (!lock()) {
-            object.close("its store was closed");
-            object.journal().close("store " + store + " was closed");
+            object.storeClosed();
             return;
         }
         try {

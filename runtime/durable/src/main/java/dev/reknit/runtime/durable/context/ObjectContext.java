@@ -217,6 +217,12 @@ public final class ObjectContext {
         journal.close(why);
     }
 
+    /** Closes the object, because its store is closed. Needs no lock. */
+    public void storeClosed() {
+        close("its store was closed");
+        journal.close("store " + store + " was closed");
+    }
+
     /** Closes the object and rejects all changes, also those of calls that are not journaled. */
     public void fenceAndClose(String why) {
         fence(why);

@@ -2,59 +2,45 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.UnsavedState;
-import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.checkpoint.Checkpointer;
 import dev.reknit.runtime.durable.commit.CallJournal;
-import dev.reknit.runtime.durable.commit.CommitTarget;
 import dev.reknit.runtime.durable.commit.InDoubtUnit;
 import dev.reknit.runtime.durable.context.DurableClass;
-import dev.reknit.runtime.durable.context.KeyConstructors;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.encoding.WrittenHash;
-import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.journal.EffectLogging;
 import dev.reknit.runtime.journal.Journal;
-import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.journal.ObjectLog;
-import dev.reknit.runtime.state.Answer;
-import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Keeper;
-import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One durable object, from its construction on, and the root of all that the runtime knows about it. The object
- * refers to this through its lock; this refers to the object weakly.
+ * The runtime's side of one durable object. It assembles the object's layers, and takes it from construction through
+ * recovery to release or deletion; {@link ObjectState} draws these steps. Calls do not pass through this class, but
+ * through the {@link CallListener}.
  *
- * <p>Guarded by the object's lock, unless stated otherwise.
+ * <p>The object refers to this through its lock; this refers to the object weakly. Thread-safe, unless stated otherwise.
  */
-public final class DurableObject implements JournalOwner, CommitTarget {
-
+public final class DurableObject {
     private final ObjectContext context;
     private final DurableStore store;
-
     private final Checkpointer checkpointer;
     private final CallJournal calls;
-
     private final ObjectOrigin origin;
 
-    /** The names that its state was saved under before it had this one. */
-    private List<String> past = List.of();
+    /** The names that the state was stored under before. Guarded by the object's lock. */
+    private List<String> formerNames = List.of();
 
     /**
-     * Creates the runtime's side of an object whose constructor is about to return.
+     * Assembles the layers of an object whose constructor is about to return.
      *
      * @param types creates the serializers of its state, which resolve its references to other durable objects
      * @param journal creates the journal of its calls, which logs either effects or commands
@@ -72,34 +58,30 @@ public final class DurableObject implements JournalOwner, CommitTarget {
         this.calls = checkpointer.journal();
     }
 
-    /** That of an object; null if it is not durable. */
+    /** Returns null unless an object is durable. */
     public static @Nullable DurableObject of(Object object) {
-        return InstanceLock.of(object).listener() instanceof DurableObject durable && durable.isOf(object)
-                ? durable
+        return InstanceLock.of(object).listener() instanceof CallListener listener && listener.isOf(object)
+                ? listener.durable()
                 : null;
     }
 
     /**
-     * Is told of what calls change from now on.
+     * Starts listening to the calls on the object. The caller holds its lock, or has not published it yet.
      *
-     * @param names that its state was saved under before it had this one
+     * @param names the names that its state was stored under before
      */
     public void listen(List<String> names) {
-        context.lock().listener(this);
-        context.lock().refuse(null); // A superclass may not have known of this one.
-        past = names;
-    }
-
-    /** Leaves the object as it was constructed, until its saved state is asked for. */
-    void waitForRecovery() {
-        context.awaitRecovery();
+        context.lock().listener(new CallListener(this));
+        context.lock().refuse(null); // The gate of a superclass may have taken the object for an unwoven one.
+        formerNames = names;
     }
 
     /**
-     * Gives the object its saved state, and has journaled calls be written from then on.
+     * Loads the stored state into the object, and opens its journal. Does nothing unless the object is waiting for that.
+     * After a failure nothing of the object is saved.
      *
-     * @throws dev.reknit.StateRecoveryException if that cannot be done; nothing of the object is saved then, until it is constructed anew
-     * @throws dev.reknit.runtime.store.StoreException if the store cannot be read; the same
+     * @throws dev.reknit.StateRecoveryException if the state cannot be recovered
+     * @throws dev.reknit.runtime.store.StoreException if the store cannot be read
      */
     public void recover(Object self) {
         context.lock().lock();
@@ -107,8 +89,7 @@ public final class DurableObject implements JournalOwner, CommitTarget {
             if (context.state() != ObjectState.WAITING) {
                 return;
             }
-
-            Recovery recovery = new Recovery(this, self);
+            Recovery recovery = new Recovery(calls, self);
             UndoLog.apart(() -> {
                 recovery.run();
                 if (recovery.foundAny()) {
@@ -119,15 +100,13 @@ public final class DurableObject implements JournalOwner, CommitTarget {
                 unsaved().startTracking(self);
                 return true;
             });
-            boolean acts = !store.store().isStandby();
-            if (acts) {
-                store.noteFormerNames(this, past);
-            }
-            if (acts && recovery.hasReplayed() && !calls.replaysCalls()) {
-                calls.commitWholeState(); // So the commands of an earlier journal mode never run again.
+            if (!context.store().store().isStandby()) {
+                store.recordFormerNames(context, formerNames);
+                if (recovery.hasReplayed() && !calls.replaysCalls()) {
+                    calls.commitWholeState(); // So the commands of an earlier journal mode never run again.
+                }
             }
             context.recovered();
-
             context.extensions().forEach(each -> each.recovered(recovery.foundAny()));
         } catch (Throwable failure) {
             context.recoveryFailed(failure);
@@ -137,145 +116,10 @@ public final class DurableObject implements JournalOwner, CommitTarget {
         }
     }
 
-    @Override
-    public void committed(UndoLog log, int from, boolean settled) {
-        if (!settled) {
-            context.endedUnsettled(log.isCommitted());
-        }
-        if (calls.callEnded(log, from, settled)) {
-            calls.earlyReads().changed();
-            checkpointer.changedByCall();
-        }
-    }
-
-    @Override
-    public void committedWithin(UndoLog log, int from, boolean settled) {
-        calls.innerCallEnded(log, from, settled);
-    }
-
-    @Override
-    public void changedSoFar(Consumer<ChangedObjects> changes) {
-        unsaved().calls().readSoFar(changes);
-    }
-
-    @Override
-    public void beginsAwaited() {
-        calls.earlyReads().beginsAwaited();
-    }
-
-    @Override
-    public void willAwait(long position) {
-        calls.earlyReads().willAwait(position);
-    }
-
-    @Override
-    public void leaving(Answer answer, @Nullable Site site) {
-        calls.earlyReads().leaving(answer, site);
-    }
-
-    // ---- replicas
-
-    /** Makes this a standby of another object: it can be recovered in the same way, but never writes. */
-    public void standBy(DurableObject primary, String whyClosed) {
-        listen(primary.past);
-        context.journal().close(whyClosed);
-    }
-
-    /** Has the objects of two places change them. Locks and journals stay with the places; this thread holds both locks. */
-    public void exchange(DurableObject other) {
-        context.exchangeObjects(other.context);
-        calls.exchange(other.calls);
-        shareLock();
-        other.shareLock();
-    }
-
-    private void shareLock() {
-        ((Tracked) Objects.requireNonNull(context.object())).reknit$lock(context.lock());
-    }
-
-    // ---- atomic units
-
-    @Override
-    public boolean isNewInUnit() {
-        return origin.isNewInUnit();
-    }
-
-    @Override
-    public void changedByUnit() {
-        checkpointer.changedByUnit();
-    }
-
-    @Override
-    public void resolved() {
-        origin.resolved();
-    }
-
-    @Override
-    public void beforeCall(UndoLog log, int from) {
-        calls.beforeCall(log, from);
-    }
-
-    @Override
-    public void handedOut(Object result) {
-        unsaved().watchList().addResult(result);
-    }
-
-    /** A journaled call goes by its entry, which says the same when it is made again. */
-    @Override
-    public boolean restoresArguments() {
-        return unsaved().watchList().mayBeAnyHeld() && !JournalOwner.isInCommand();
-    }
-
-    @Override
-    public boolean mayHave(Object part) {
-        return unsaved().watchList().mayBePart(part);
-    }
-
-    @Override
-    public StateParts parts() {
-        return unsaved().parts();
-    }
-
-    @Override
-    public boolean isChanged(UndoLog log, int from) {
-        return !WrittenObjects.since(log, from).isEmpty();
-    }
-
-    @Override
-    public WrittenHash writtenHash() {
-        return unsaved().table().writtenHash();
-    }
-
-    @Override
-    public boolean isChangedOutside() {
-        return unsaved().pending().hasUnlogged();
-    }
-
-    @Override
-    public Keeper keeper() {
-        return unsaved().table().keeper();
-    }
-
-    @Override
-    public long numberOf(Object argument, UndoLog log) {
-        return calls.numberOf(argument, log);
-    }
-
-    @Override
-    public void settled() {
-        context.settled();
-    }
-
-    @Override
-    public void takenBack() {
-        unsaved().pending().rolledBack();
-        context.measures().changed();
-    }
-
     /**
-     * Saves the object and gives up its identity. From then on its changes are taken back, and its journaled calls refused.
+     * Saves the object and frees its identity. Later changes are rolled back, and journaled calls are rejected.
      *
-     * @throws RuntimeException what keeps it from being saved; it is as it was then
+     * @throws RuntimeException if the object cannot be saved; it then stays usable
      */
     public void release(Object self) {
         String why = context + " was released; construct another object to continue from its saved state";
@@ -297,42 +141,17 @@ public final class DurableObject implements JournalOwner, CommitTarget {
         Reference.reachabilityFence(self);
     }
 
-    /** Is about to be deleted for good: nothing changes it any more. Waits for a call that goes on. */
+    /** Rejects all further changes, because the stored state is about to be deleted. Waits for a running call. */
     public void delete() {
-        String why = context + " was deleted; construct another object to start from the initial state";
-        context.fenceAndClose(why);
+        context.fenceAndClose(context + " was deleted; construct another object to start from the initial state");
     }
 
-    public ObjectOrigin origin() {
-        return origin;
-    }
-
-    @Override
-    public void saveReferred() {
-        calls.referred().save(true);
-    }
-
-    @Override
-    public void forgetReferred() {
-        calls.referred().forget();
-    }
-
-    @Override
-    public @Nullable String key() {
-        return context.identity().key();
-    }
-
-    @Override
-    public @Nullable String whyNotMade() {
-        return KeyConstructors.of(context.type().type()) == null ? KeyConstructors.MISSING : null;
-    }
-
-    /** The store is closed. */
+    /** Closes the object, because its store is closed. */
     public void close() {
-        end("its store was closed");
-        context.journal().close("store " + store + " was closed");
+        context.storeClosed();
     }
 
+    /** As {@link ObjectContext#close}. */
     public void end(String why) {
         context.close(why);
     }
@@ -341,74 +160,75 @@ public final class DurableObject implements JournalOwner, CommitTarget {
         checkpointer.stop();
     }
 
+    /** Makes this a standby of another object: it can be recovered in the same way, but never writes. */
+    public void standBy(DurableObject primary, String whyClosed) {
+        listen(primary.formerNames);
+        context.journal().close(whyClosed);
+    }
+
+    /** Swaps the objects of a primary and a standby; locks and journals stay. The caller holds both locks. */
+    public void exchange(DurableObject other) {
+        context.exchangeObjects(other.context);
+        calls.exchange(other.calls);
+        shareLock();
+        other.shareLock();
+    }
+
+    private void shareLock() {
+        ((Tracked) Objects.requireNonNull(context.object())).reknit$lock(context.lock());
+    }
+
     public ObjectContext context() {
         return context;
-    }
-
-    @Override
-    public boolean isOf(Object other) {
-        boolean is = context.object() == other || context.front() == other;
-        if (!is) {
-            NotDurableClasses.report(
-                    store.environment(),
-                    other.getClass(),
-                    "has an object that is a copy of " + context
-                            + ", created without a constructor, such as a test spy; use the object itself,"
-                            + " or construct another");
-        }
-        return is;
-    }
-
-    @Override
-    public Journal journal() {
-        return context.journal();
-    }
-
-    public ObjectLog log() {
-        return context.journal().log();
-    }
-
-    public Checkpointer checkpointer() {
-        return checkpointer;
-    }
-
-    @Override
-    public CallJournal calls() {
-        return calls;
-    }
-
-    @Override
-    public @Nullable EffectLogging effects() {
-        return calls.effects();
-    }
-
-    public InstanceLock lock() {
-        return context.lock();
-    }
-
-    public DurableClass type() {
-        return context.type();
-    }
-
-    public Identity identity() {
-        return context.identity();
     }
 
     public DurableStore store() {
         return store;
     }
 
-    /** The object; null if nobody else refers to it any more. */
-    public @Nullable Object object() {
-        return context.object();
+    public CallJournal calls() {
+        return calls;
     }
 
     public UnsavedState unsaved() {
         return calls.unsaved();
     }
 
+    public Checkpointer checkpointer() {
+        return checkpointer;
+    }
+
+    public ObjectOrigin origin() {
+        return origin;
+    }
+
+    public Identity identity() {
+        return context.identity();
+    }
+
+    public DurableClass type() {
+        return context.type();
+    }
+
+    public InstanceLock lock() {
+        return context.lock();
+    }
+
+    public ObjectLog log() {
+        return context.log();
+    }
+
+    public Journal journal() {
+        return context.journal();
+    }
+
+    /** As {@link ObjectContext#object}. */
+    public @Nullable Object object() {
+        return context.object();
+    }
+
     @Override
     public String toString() {
-        return context.identity().toString();
+        return context.toString();
     }
 }

@@ -8,6 +8,7 @@ import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.commit.SharedUnits;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.durable.context.StoreExtension;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * A store, and the durable objects that live in it. Safe for use by several threads.
  */
 public final class DurableStore {
-    private static final int LAST_ROUNDS = 3;
+    private static final int MAX_FINAL_ROUNDS = 3;
 
     /** Pruning visits every indexed object, so it is spread over checkpoints at this rate. */
     private static final int OBJECTS_PER_CHECKPOINT = 64;
@@ -70,10 +71,6 @@ public final class DurableStore {
     private long tookNanos;
 
     private int unprunedCheckpoints;
-
-    public StoreContext context() {
-        return context;
-    }
 
     private DurableStore(String name, Function<DurableStore, StoreContext> creation, OtherStores others) {
         this.context = creation.apply(this);
@@ -116,14 +113,14 @@ public final class DurableStore {
                         false),
                 others);
         opened.context.extend(packs.apply(opened));
-        opened.look();
+        opened.load();
         return opened;
     }
 
     /** Opens the store of {@linkplain StoreContext#isOfOneObject one object}, which has no packs. */
     public static DurableStore openForOneObject(StoreContext context, OtherStores others) {
         DurableStore opened = new DurableStore(context.toString(), self -> context, others);
-        opened.look();
+        opened.load();
         return opened;
     }
 
@@ -180,7 +177,7 @@ public final class DurableStore {
             if (type.recover() == Recover.AUTO || !context.hasAnythingOf(object.identity())) {
                 NestedRecoveries.recover(durable, object.self());
             } else {
-                durable.waitForRecovery();
+                durable.context().awaitRecovery();
             }
             durable.context().extensions().forEach(ObjectExtension::constructorReturned);
             return null;
@@ -194,14 +191,14 @@ public final class DurableStore {
 
     /** Checkpoints the objects that have changed, and waits for that; returns how many objects were ready. */
     public static int checkpointAll(List<DurableObject> durables) {
-        List<CompletableFuture<@Nullable Void>> under = new ArrayList<>();
+        List<CompletableFuture<@Nullable Void>> requested = new ArrayList<>();
         for (DurableObject each : durables) {
             if (each.context().isReady()) {
-                under.add(each.checkpointer().request(CheckpointReason.ASKED, false));
+                requested.add(each.checkpointer().request(CheckpointReason.ASKED, false));
             }
         }
         RuntimeException failure = null;
-        for (CompletableFuture<@Nullable Void> each : under) {
+        for (CompletableFuture<@Nullable Void> each : requested) {
             try {
                 CheckpointWriter.join(each);
             } catch (RuntimeException one) {
@@ -214,12 +211,7 @@ public final class DurableStore {
         if (failure != null) {
             throw failure;
         }
-        return under.size();
-    }
-
-    /** What is counted and measured of all its objects. */
-    StoreMeters meters() {
-        return context.meters();
+        return requested.size();
     }
 
     /** Reports that the application has opened the store, and the stored classes that it has not woven. */
@@ -232,7 +224,7 @@ public final class DurableStore {
         }
     }
 
-    private void look() {
+    private void load() {
         long start = environment.clock().nanoTime();
         contents.build(
                 file -> context.failureHistory().take(file.header(), file.position()), (position, type, data) -> {
@@ -245,7 +237,7 @@ public final class DurableStore {
         }
         contents.damaged()
                 .forEach((number, why) -> environment.publish(new CheckpointEvent.Damaged(name, number, number, why)));
-        contents.missingCheckpoints().forEach(this::tell);
+        contents.missingCheckpoints().forEach(this::reportMissing);
         if (!store.isStandby()) {
             directory.complete(store, checkpointIndex);
             if (!context.isOfOneObject()) { // Loading and releasing an object write nothing.
@@ -255,13 +247,13 @@ public final class DurableStore {
             if (contents.finder().isAny()) {
                 long unused = contents.leases().current().announce(store);
             }
-            finish();
+            tryFinishDeletions();
         }
         tookNanos = environment.clock().nanoTime() - start;
     }
 
     /** One that was begun in a run before. If it fails, the objects are gone all the same, and the next opening tries again. */
-    private void finish() {
+    private void tryFinishDeletions() {
         try {
             finishDeletions();
         } catch (StoreException failure) {
@@ -303,7 +295,7 @@ public final class DurableStore {
         CheckpointWriter.join(deleted);
     }
 
-    private void tell(MissingCheckpoint missing) {
+    private void reportMissing(MissingCheckpoint missing) {
         StoreCorruptException why = new StoreCorruptException(store.toString(), missing.flaw());
         environment.publish(new CheckpointEvent.Damaged(name, missing.newest(), missing.number(), why));
     }
@@ -316,7 +308,7 @@ public final class DurableStore {
     }
 
     /** An object has the state that it goes on from. What is written of it later comes behind the word of it. */
-    void noteFormerNames(DurableObject durable, List<String> past) {
+    void recordFormerNames(ObjectContext durable, List<String> past) {
         CheckpointDirectory.Entry entry = directory.find(durable.identity());
         if (entry == null ? !past.isEmpty() : !entry.formerNames().containsAll(past)) {
             CheckpointDirectory.Entry before = resolver.entry(durable.identity());
@@ -324,12 +316,6 @@ public final class DurableStore {
             long unused =
                     directory.enter(store, durable.identity(), new CheckpointDirectory.Entry(number, past, List.of()));
         }
-    }
-
-    /** Whether there is any saved state of an object. */
-    public boolean hasAnythingOf(DurableObject durable) {
-        Identity identity = durable.identity();
-        return contents.has(identity) || !resolver.aliases(identity).isEmpty();
     }
 
     /** Has something done by the thread that writes checkpoints. */
@@ -388,10 +374,6 @@ public final class DurableStore {
         return end;
     }
 
-    public void failed(DurableObject durable, Throwable failure) {
-        context.failed(durable.context(), failure);
-    }
-
     /** The program ends: writes checkpoints of what was changed. Objects stay as they are, for calls may go on until the process is gone. */
     public synchronized void end() {
         if (!isClosed()) {
@@ -400,16 +382,11 @@ public final class DurableStore {
             saveChanged();
             try {
                 endRun(Durability.SYNC); // Makes safe what comes before, too.
-            } catch (StoreFailedException told) {
+            } catch (StoreFailedException reported) {
                 return;
             }
             context.extensions().forEach(StoreExtension::exited);
         }
-    }
-
-    /** Whether the program ends, so that whatever is changed has to be saved at once. */
-    boolean isEnding() {
-        return context.isEnding();
     }
 
     /** Writes checkpoints of what was changed, and lets go of the store, which is about to be closed. */
@@ -426,7 +403,7 @@ public final class DurableStore {
 
     private void saveChanged() {
         List<DurableObject> changed = durables();
-        for (int round = 0; round < LAST_ROUNDS && !changed.isEmpty(); round++) {
+        for (int round = 0; round < MAX_FINAL_ROUNDS && !changed.isEmpty(); round++) {
             changed = save(changed);
         }
     }
@@ -459,14 +436,9 @@ public final class DurableStore {
         return again;
     }
 
-    /** Whether a subject comes up for the first time, so that it is worth a notice. */
-    public boolean isFirst(Object subject) {
-        return context.isFirst(subject);
-    }
-
     /** Publishes an event about this store, with one value for each field of the code. */
     public void report(StoreCode code, @Nullable Object... values) {
-        environment.publish(code.at(store, values));
+        context.report(code, values);
     }
 
     public boolean isClosed() {
@@ -502,6 +474,10 @@ public final class DurableStore {
     /** Returns all objects that have a saved state. */
     public Set<Identity> identities() {
         return new HashSet<>(contents.after(new Identity("", null), Integer.MAX_VALUE, any -> true));
+    }
+
+    public StoreContext context() {
+        return context;
     }
 
     public StoreIndex contents() {

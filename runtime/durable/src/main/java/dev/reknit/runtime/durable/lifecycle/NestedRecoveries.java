@@ -53,7 +53,7 @@ public final class NestedRecoveries {
         if (around == null || around.depth <= DEEPEST) {
             durable.recover(self);
         } else {
-            durable.waitForRecovery();
+            durable.context().awaitRecovery();
             around.postponed.add(() -> durable.recover(self));
         }
     }

@@ -3,6 +3,9 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.commit.CallJournal;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.format.LoggedCheckpoints;
 import dev.reknit.runtime.durable.format.ObjectSource;
@@ -39,13 +42,14 @@ import org.jspecify.annotations.Nullable;
  * store, but for marks of calls that the user gives up, so it can be stopped and begun again at any point.
  */
 public final class Recovery implements ReplayListener {
-    private static final long TELL_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final DurableObject durable;
+    private final CallJournal calls;
+    private final ObjectContext object;
     private final Object self;
-    private final DurableStore store;
+    private final StoreContext store;
     private final Environment environment;
-    private long lastTold;
+    private long lastProgressNanos;
 
     /** The last record of the log whose effect is in the state that the object has got, and the hash of what the calls up to there did. */
     private long position;
@@ -75,10 +79,11 @@ public final class Recovery implements ReplayListener {
 
     private boolean foundAny;
 
-    public Recovery(DurableObject durable, Object self) {
-        this.durable = durable;
+    public Recovery(CallJournal calls, Object self) {
+        this.calls = calls;
+        this.object = calls.object();
         this.self = self;
-        this.store = durable.store();
+        this.store = object.store();
         this.environment = store.environment();
     }
 
@@ -95,12 +100,12 @@ public final class Recovery implements ReplayListener {
             ReplayResult result = loadAndReplay();
             replayed = result.entries() > 0 || !clusterCalls.isEmpty();
             if (!isFilled && result.entries() == 0) {
-                durable.unsaved().baseline().constructed();
+                calls.unsaved().baseline().constructed();
             }
-            tell(loaded, result, environment.clock().nanoTime() - start);
+            report(loaded, result, environment.clock().nanoTime() - start);
         } catch (ReplayException | StateReadException e) {
             throw new StateRecoveryException(
-                    durable + " in store " + store + " cannot be recovered: " + e.getMessage(), e);
+                    object + " in store " + store + " cannot be recovered: " + e.getMessage(), e);
         }
     }
 
@@ -111,11 +116,11 @@ public final class Recovery implements ReplayListener {
             loaded = checkpoint(source);
             ReplayResult result = replay(source);
             if (result.entries() > 0) {
-                durable.context().types().checkWoven(self, null);
+                object.types().checkWoven(self, null);
             }
             return result;
         } catch (ReplayException | StateReadException | StateRecoveryException | LinkageError failure) {
-            durable.context().types().checkWoven(self, failure);
+            object.types().checkWoven(self, failure);
             throw failure;
         }
     }
@@ -128,7 +133,7 @@ public final class Recovery implements ReplayListener {
     }
 
     private ObjectSource source(PackLeases.Lease lease) {
-        return store.contents().source(durable.identity(), lease.packs());
+        return store.contents().source(object.identity(), lease.packs());
     }
 
     /** The second half: runs the calls that the object has not had. May be repeated if the journal was cut since. */
@@ -137,7 +142,7 @@ public final class Recovery implements ReplayListener {
             ObjectSource source = source(lease);
             if (isCompactedAway(source)) {
                 throw new StoreException(
-                        "The calls on " + durable + " were compacted while they were read. Try again.", null);
+                        "The calls on " + object + " were compacted while they were read. Try again.", null);
             }
             return replay(source);
         }
@@ -149,23 +154,15 @@ public final class Recovery implements ReplayListener {
     }
 
     private ReplayResult replay(ObjectSource source) {
-        lastTold = environment.clock().nanoTime();
+        lastProgressNanos = environment.clock().nanoTime();
         LoggedObject logged = source.logged();
         PackedObject packed = source.packed();
         entries = (logged == null ? 0 : logged.entries())
                 + (packed == null ? 0 : packed.records().size());
-        ReplayResult result = durable.journal()
-                .resume(
-                        self,
-                        source,
-                        source.number(),
-                        position,
-                        hash,
-                        durable.context().types(),
-                        objects,
-                        this);
-        position = Math.max(position, durable.log().last());
-        hash = durable.journal().hash();
+        ReplayResult result =
+                object.journal().resume(self, source, source.number(), position, hash, object.types(), objects, this);
+        position = Math.max(position, object.log().last());
+        hash = object.journal().hash();
         return result;
     }
 
@@ -188,7 +185,7 @@ public final class Recovery implements ReplayListener {
         RecoveryRule.Base base = source.base(chain -> decodeFiles(source, chain));
         if (!source.isRecoverableFrom(base)) {
             throw new StateRecoveryException(
-                    durable + " in store " + store + " cannot be recovered: it has no readable checkpoint ("
+                    object + " in store " + store + " cannot be recovered: it has no readable checkpoint ("
                             + source.files().size()
                             + " were found), and the journal does not reach back to its creation. Run \"reknit"
                             + " verify\"; restore the damaged or missing files from a copy, or reset the object"
@@ -197,14 +194,14 @@ public final class Recovery implements ReplayListener {
         }
         PackedObject.Image image = base.image();
         if (base.file() != null) {
-            durable.unsaved().volume().stateBytes(base.files().get(0).snapshot().bytes());
+            calls.unsaved().volume().stateBytes(base.files().get(0).snapshot().bytes());
         } else {
             clusterCalls.clear();
         }
         if (image != null) {
             restart();
             image.forEach(this::decode);
-            durable.unsaved().volume().stateBytes(image.bytes());
+            calls.unsaved().volume().stateBytes(image.bytes());
         }
         LoggedCheckpoints newer = readLog(source, base.position());
         if (base.hasState() || newer.isAny()) {
@@ -214,7 +211,7 @@ public final class Recovery implements ReplayListener {
     }
 
     private void restart() {
-        decoding = new GraphDecoding(durable.context().types());
+        decoding = new GraphDecoding(object.types());
     }
 
     private void decode(int type, byte[] record) {
@@ -277,21 +274,21 @@ public final class Recovery implements ReplayListener {
         GraphDecoding decoding = Objects.requireNonNull(this.decoding);
         decoding.fill(self, newest.isAny() ? newest.root() : baseRoot);
         objects = decoding::find;
-        tellCollapsed(decoding.collapsed());
-        tellUnknown(decoding.unknownFields());
-        tellFinal(decoding.differingFinalFields());
+        reportCollapsed(decoding.collapsed());
+        reportUnknown(decoding.unknownFields());
+        reportFinal(decoding.differingFinalFields());
         position = newest.position();
         isFilled = true;
         hash = newest.isAny() ? newest.hash() : baseHash;
         redone = newest.calls();
-        durable.unsaved().volume().add(newest.calls(), newest.bytes());
-        durable.unsaved().volume().image(newest.wholeBytes());
+        calls.unsaved().volume().add(newest.calls(), newest.bytes());
+        calls.unsaved().volume().image(newest.wholeBytes());
         if (!clusterCalls.isEmpty()) {
             replayClusterCalls(newest);
-        } else if (decoding.know(durable.unsaved().table())
+        } else if (decoding.know(calls.unsaved().table())
                 && newest.gap() == 0
                 && (file == null || !file.isUnderFormerName())) {
-            durable.calls().resume(decoding, file, position, newest.isAny() || file == null);
+            calls.resume(decoding, file, position, newest.isAny() || file == null);
         }
     }
 
@@ -301,53 +298,52 @@ public final class Recovery implements ReplayListener {
             clusterCalls.clear();
             return;
         }
-        OrderedCalls calls =
-                new OrderedCalls(durable.journal(), durable.context().types(), (call, method, memory) -> {
-                    throw new IllegalStateException(method + " cannot be sent during recovery");
-                });
-        clusterCalls.forEach(each -> calls.run(self, each.call(), each.millis(), arguments -> {}));
+        OrderedCalls ordered = new OrderedCalls(object.journal(), object.types(), (call, method, memory) -> {
+            throw new IllegalStateException(method + " cannot be sent during recovery");
+        });
+        clusterCalls.forEach(each -> ordered.run(self, each.call(), each.millis(), arguments -> {}));
         redone += clusterCalls.size();
     }
 
-    private void tellCollapsed(Set<String> kinds) {
+    private void reportCollapsed(Set<String> kinds) {
         if (kinds.isEmpty()) {
             return;
         }
-        if (durable.type().onDivergence() == OnDivergence.REFUSE) {
+        if (object.type().onDivergence() == OnDivergence.REFUSE) {
             throw new StateReadException("keys of a " + String.join(", ", kinds)
                     + " that were distinct when saved are equal now, or are not found, so entries are"
                     + " missing: equals or the comparator has changed, or a key was modified after"
                     + " insertion. Restore the former comparison, or accept the loss with"
                     + " @Checkpointed(onDivergence = OnDivergence.LOG)");
         }
-        store.report(StoreCode.RECOVERY_ENTRIES_DROPPED, durable, String.join(", ", kinds));
+        store.report(StoreCode.RECOVERY_ENTRIES_DROPPED, object, String.join(", ", kinds));
     }
 
-    private void tellFinal(List<String> fields) {
+    private void reportFinal(List<String> fields) {
         if (!fields.isEmpty() && store.isFirst(fields)) {
-            store.report(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, durable, String.join(", ", fields));
+            store.report(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, object, String.join(", ", fields));
         }
     }
 
-    private void tellUnknown(List<String> fields) {
+    private void reportUnknown(List<String> fields) {
         if (!fields.isEmpty()) {
             environment.publish(
-                    new RecoveryEvent.UnknownFields(durable.toString(), store.toString(), String.join(", ", fields)));
+                    new RecoveryEvent.UnknownFields(object.toString(), store.toString(), String.join(", ", fields)));
         }
     }
 
-    private void tell(@Nullable StoredCheckpoint from, ReplayResult result, long nanos) {
+    private void report(@Nullable StoredCheckpoint from, ReplayResult result, long nanos) {
         boolean any = isFilled || result.entries() > 0;
         if (any) {
-            durable.store().meters().recovered(nanos);
+            object.store().meters().recovered(nanos);
         }
         // Loading by key is routine, and may happen for every request.
         if (any
-                && !durable.origin().isObtainedByKey()
-                && !Activation.isMovable(durable.identity())
+                && !object.isObtainedByKey()
+                && !Activation.isMovable(object.identity())
                 && environment.wants(RecoveryEvent.Done.class)) {
             environment.publish(new RecoveryEvent.Done(
-                    durable.toString(),
+                    object.toString(),
                     store.toString(),
                     from == null ? 0 : from.snapshot().number(),
                     redone + result.entries(),
@@ -362,18 +358,18 @@ public final class Recovery implements ReplayListener {
             return;
         }
         long now = environment.clock().nanoTime();
-        if (now - lastTold >= TELL_EVERY_NANOS) {
-            lastTold = now;
-            environment.publish(new RecoveryEvent.GoesOn(durable.toString(), store.toString(), done, entries));
+        if (now - lastProgressNanos >= PROGRESS_INTERVAL_NANOS) {
+            lastProgressNanos = now;
+            environment.publish(new RecoveryEvent.GoesOn(object.toString(), store.toString(), done, entries));
         }
     }
 
     @Override
     public void diverged(long position, String method) {
-        environment.publish(new RecoveryEvent.Diverged(durable.toString(), store.toString(), position, method));
-        if (durable.type().onDivergence() == OnDivergence.REFUSE) {
+        environment.publish(new RecoveryEvent.Diverged(object.toString(), store.toString(), position, method));
+        if (object.type().onDivergence() == OnDivergence.REFUSE) {
             throw new StateRecoveryException(
-                    durable + " in store " + store + " is not recovered, since " + method + ", at position " + position
+                    object + " in store " + store + " is not recovered, since " + method + ", at position " + position
                             + " of the journal, diverged from the original call, or was followed by a change that"
                             + " is not in the journal. Nothing in the store was changed. Restore the inputs that"
                             + " the method reads besides its arguments and the object's state, and restart. If the"
@@ -385,27 +381,27 @@ public final class Recovery implements ReplayListener {
 
     @Override
     public void uncompared(long position, String method) {
-        tellUncompared(durable, position, method);
+        reportUncompared(object, position, method);
     }
 
     /** Once for all objects of a store. */
-    public static void tellUncompared(DurableObject durable, long position, String method) {
-        DurableStore store = durable.store();
+    public static void reportUncompared(ObjectContext object, long position, String method) {
+        StoreContext store = object.store();
         if (store.isFirst("uncompared calls of " + method)) {
             store.environment()
-                    .publish(new RecoveryEvent.Uncompared(durable.toString(), store.toString(), position, method));
+                    .publish(new RecoveryEvent.Uncompared(object.toString(), store.toString(), position, method));
         }
     }
 
     @Override
     public boolean isGivenUp(long position) {
         return Stores.of(environment)
-                .givenUp(durable.type().store(), durable.type().type().getClassLoader())
+                .givenUp(object.type().store(), object.type().type().getClassLoader())
                 .contains(position);
     }
 
     @Override
     public void givenUp(long position, String method, Throwable failure) {
-        environment.publish(new RecoveryEvent.GaveUp(durable.toString(), store.toString(), position, method, failure));
+        environment.publish(new RecoveryEvent.GaveUp(object.toString(), store.toString(), position, method, failure));
     }
 }

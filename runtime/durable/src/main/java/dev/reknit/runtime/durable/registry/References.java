@@ -56,7 +56,7 @@ final class References implements StateOwners {
         DurableObject durable = DurableObject.of(object);
         if (durable == null
                 || durable.context().measures().changes() > 0
-                || durable.store().hasAnythingOf(durable)) {
+                || durable.context().store().hasAnythingOf(durable.identity())) {
             return false;
         }
         durable.origin().tookOver();

@@ -95,7 +95,7 @@ public final class Replica {
      */
     Recovery loadCheckpoint(StateImage birth) {
         fill(birth);
-        Recovery begun = new Recovery(place(), self);
+        Recovery begun = new Recovery(place().calls(), self);
         begun.load();
         recovery = begun;
         return begun;

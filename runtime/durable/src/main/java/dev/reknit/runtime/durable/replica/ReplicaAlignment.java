@@ -106,7 +106,7 @@ final class ReplicaAlignment {
     /** Writes to the log what only the primary has, as a journaled call has done when it began. */
     private void save() {
         if (!journaled && !enclosed && durable.store().store().failure() == null) {
-            durable.beforeCall(log, log.mark());
+            durable.calls().beforeCall(log, log.mark());
         }
     }
 
@@ -128,7 +128,8 @@ final class ReplicaAlignment {
             @Override
             public void changed(Object object) {
                 Keeper keeper = Keeper.of(object);
-                found[0] |= keeper != null && (keeper == durable.keeper()) == own;
+                found[0] |=
+                        keeper != null && (keeper == durable.unsaved().table().keeper()) == own;
             }
 
             @Override

@@ -100,7 +100,7 @@ final class RestoredObject implements ReplayListener {
 
     void keep() {
         durable.calls().appended(Objects.requireNonNull(past), position);
-        durable.changedByUnit();
+        durable.checkpointer().changedByUnit();
     }
 
     /** Has it be what it was. If that fails, too, it is closed: the log has what it was. */
@@ -142,7 +142,7 @@ final class RestoredObject implements ReplayListener {
 
     @Override
     public void uncompared(long at, String method) {
-        Recovery.tellUncompared(durable, at, method);
+        Recovery.reportUncompared(durable.context(), at, method);
     }
 
     @Override

@@ -160,7 +160,7 @@ final class Handover implements MovableObject, ObjectExtension {
         try {
             List<String> past =
                     store.contents().resolver().begin(identity, durable.type().formerNames());
-            boolean isSaved = store.hasAnythingOf(next);
+            boolean isSaved = next.context().store().hasAnythingOf(next.identity());
             next.context().extend(this);
             next.origin().succeed(durable.origin());
             if ((!isSaved && !pristine) || store.claims().claim(next) != null) {
@@ -168,7 +168,7 @@ final class Handover implements MovableObject, ObjectExtension {
                 return;
             }
             pristine = !isSaved;
-            durable.keeper().retire();
+            durable.unsaved().table().keeper().retire();
             durable = next;
             next.listen(past);
             constructed.restore();
@@ -199,7 +199,7 @@ final class Handover implements MovableObject, ObjectExtension {
             nextAttemptNanos = System.nanoTime() + (done ? 0 : ATTEMPT_NANOS / 2);
         } catch (RuntimeException unsaved) {
             nextAttemptNanos = System.nanoTime() + SAVE_NANOS;
-            durable.store().failed(durable, unsaved);
+            durable.context().store().failed(durable.context(), unsaved);
         } finally {
             attempt = null;
             attempting.set(false);
@@ -297,7 +297,7 @@ final class Handover implements MovableObject, ObjectExtension {
         ownership = null;
         pristine &= !durable.checkpointer().isUsed()
                 && !durable.unsaved().pending().hasUnlogged()
-                && !durable.store().hasAnythingOf(durable);
+                && !durable.context().store().hasAnythingOf(durable.identity());
         durable.end("it was handed over to another process. Change it only through its methods");
         durable.store().claims().leave(durable);
         shared.releaseIfUnused(durable.identity());

@@ -303,8 +303,8 @@ class LeftAloneTest {
         try (World world = world()) {
             Plant plant = new Plant();
             Leaf leaf = plant.grow();
-            WeakReference<Object> keeper =
-                    new WeakReference<>(DurableObject.of(plant).keeper());
+            WeakReference<Object> keeper = new WeakReference<>(
+                    DurableObject.of(plant).unsaved().table().keeper());
             plant = null;
             Garbage.awaitCollected(keeper);
             leaf.size++;

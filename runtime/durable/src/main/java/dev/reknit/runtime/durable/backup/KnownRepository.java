@@ -1,5 +1,6 @@
-package dev.reknit.runtime.durable;
+package dev.reknit.runtime.durable.backup;
 
+import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.SharedFiles;
@@ -13,14 +14,14 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers the repository that a store's backups go to, so that its absence is noticed after a restart too. */
-final class KnownRepository {
+public final class KnownRepository {
     private final Folder store;
     private final String prefix;
 
     /** The file to use instead of one in the store, whose folder is deleted after each backup. */
     private final @Nullable Path beside;
 
-    KnownRepository(Folder store, boolean isTemporary, BackupTarget target) {
+    public KnownRepository(Folder store, boolean isTemporary, BackupTarget target) {
         this.store = store;
         this.prefix = target.absolute() + "\n";
         this.beside = isTemporary && store instanceof DiskFolder disk
@@ -31,7 +32,7 @@ final class KnownRepository {
     }
 
     /** Returns the id; empty if this target was never used. */
-    String id() {
+    public String id() {
         try {
             byte[] bytes = beside == null ? SmallFiles.read(store, StoreLayout.REPOSITORY) : SharedFiles.read(beside);
             String text = bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
@@ -41,7 +42,7 @@ final class KnownRepository {
         }
     }
 
-    void remember(String id) {
+    public void remember(String id) {
         if (id.isEmpty() || id.equals(id())) {
             return;
         }
