@@ -4,14 +4,14 @@ import java.time.DateTimeException;
 import java.util.NoSuchElementException;
 import java.util.function.Supplier;
 
-/** Constructors, comparators and collections of the application, which are run on what was read, and may not bear it. */
+/** Runs application constructors, comparators and collections on loaded values, which they may reject. */
 final class ApplicationCode {
     private ApplicationCode() {}
 
     /**
-     * Runs it.
+     * Runs the action.
      *
-     * @throws StateReadException if it throws what code throws that is given something it does not expect
+     * @throws StateReadException if it throws an exception that is typical of unexpected input
      */
     static <T> T run(Supplier<T> action) {
         try {
@@ -31,7 +31,7 @@ final class ApplicationCode {
         }
     }
 
-    /** The class whose code did not bear it. */
+    /** Names the class whose code threw the exception. */
     private static String place(Throwable thrown) {
         StackTraceElement[] frames = thrown.getStackTrace();
         return frames.length == 0 ? "the current classes" : "the current class " + frames[0].getClassName();

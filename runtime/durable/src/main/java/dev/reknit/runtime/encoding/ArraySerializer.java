@@ -19,7 +19,7 @@ final class ArraySerializer extends Serializer {
         return new ArraySerializer(type, Shape.parse(name(type) + "\n=length I"), contents(type.getComponentType()));
     }
 
-    /** The name of an array class is that of its component's class in the store, with brackets. */
+    /** Returns the stored name of an array class: the stored name of its component type, with brackets. */
     private static String name(Class<?> type) {
         return type.isPrimitive()
                 ? type.getName()

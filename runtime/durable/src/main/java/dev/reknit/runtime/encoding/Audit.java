@@ -5,46 +5,49 @@ import dev.reknit.runtime.state.TrackedCollection;
 import java.util.function.Consumer;
 
 /**
- * Finds the woven objects of a graph that hold something else than a checkpoint has, though nobody has told: reflection goes past every barrier. For
- * whoever has the graph's lock, and has finished each {@link SecondLook}. May be done piece by piece; it misses what is moved in between.
+ * Finds the woven objects of a graph that differ from the checkpoint although no write was reported, since reflection
+ * bypasses every barrier. The caller holds the graph's lock, and has finished each {@link SecondLook}. The audit may
+ * run in increments; it then misses objects that move in between.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Audit {
-    /** Work is counted in bytes. To get to an object takes about as long as to read so many. */
+    /** Work is counted in bytes. Visiting an object takes about as long as reading this many. */
     private static final int OBJECT = 100;
 
-    /** An element of a collection takes at least so many. */
+    /** The minimum work for one element of a collection. */
     private static final long ELEMENT = 8;
 
     private final ObjectTable table;
     private final GraphWalk walk;
     private long work;
 
-    /** How many it has met that have a print. */
+    /** The number of visited objects that have a fingerprint. */
     private long met;
 
-    /** Creates one that was not begun. */
+    /** Creates an audit that has not started. */
     public Audit(ObjectTable table, Object root) {
         this.table = table;
         this.walk = new GraphWalk(table, root);
     }
 
-    /** Whether it has looked at all. Behind the last woven object there may be millions of values, which it leaves alone. */
+    /**
+     * Returns whether the audit is complete. It stops after the last woven object, which millions of values may follow.
+     */
     public boolean isDone() {
         return walk.isDone() || met >= table.prints().count();
     }
 
-    /** How much it has done so far, in bytes or what takes as long. */
+    /** Returns the work done so far, in bytes or their equivalent in time. */
     public long work() {
         return work;
     }
 
     /**
-     * Looks at the next object, and at more of them while that fits.
+     * Examines the next object, and further ones while they fit the budget.
      *
-     * @param most so much {@link #work}
-     * @param changed takes those that are watched, and are not as they were saved
+     * @param most the budget, in units of {@link #work}
+     * @param changed receives the watched objects that differ from their saved state
      */
     public void goOn(long most, Consumer<Object> changed) {
         long before = work;

@@ -37,7 +37,7 @@ final class BuiltIn<T> extends Serializer {
         return new BuiltIn<>(type, Shape.parse(name + '\n' + fields), Kind.VALUE, write, make, (made, from) -> {});
     }
 
-    /** An object that can be changed, which can be made before its fields are known. */
+    /** Creates the serializer of a mutable object that can be instantiated before its fields are read. */
     static <T> Serializer object(
             Class<?> type,
             String name,

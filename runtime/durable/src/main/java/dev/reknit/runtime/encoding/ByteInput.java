@@ -5,7 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
-/** A place in some bytes, and the numbers and texts that stand there. Whatever does not fit is reported as damage. For one thread. */
+/**
+ * A cursor that reads numbers and strings from a byte array. Malformed input is reported as damage. Not thread-safe.
+ */
 class ByteInput {
     private static final VarHandle SHORTS = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
@@ -34,7 +36,7 @@ class ByteInput {
                 + ". Restore an older checkpoint, or run \"reknit verify\" on the store's folder.");
     }
 
-    /** Passes over some bytes and gives where they began. */
+    /** Skips bytes, and returns the offset at which they began. */
     int skip(int size) {
         int from = at;
         if (size < 0 || size > end - from) {
@@ -71,7 +73,10 @@ class ByteInput {
         return (long) LONGS.get(bytes, skip(Long.BYTES));
     }
 
-    /** A number of 1 to 9 bytes: seven bits in each of the first eight, the lowest first; the eighth bit says that more follow. */
+    /**
+     * A number of 1 to 9 bytes: seven bits in each of the first eight, the lowest first; the eighth bit says that more
+     * follow.
+     */
     long number() {
         long value = one();
         if (value >= 0) {
@@ -109,7 +114,7 @@ class ByteInput {
         return (int) value;
     }
 
-    /** A count of things that take a byte or more each. */
+    /** Reads a count of items that take at least one byte each, and checks it against the remaining bytes. */
     int countOfWhatIsLeft() {
         int value = count();
         if (value > end - at) {

@@ -12,29 +12,29 @@ import org.jspecify.annotations.Nullable;
 public final class CallDecoding {
     private final GraphDecoding graph;
 
-    /** By the shapes themselves, not by what they say, which would be looked through for each call. */
+    /** Keyed by identity, since comparing the shapes' contents for each call would be slow. */
     private final Map<CallShape, Known> known = new IdentityHashMap<>();
 
-    /** Creates one that may make objects of some classes. */
+    /** Creates a decoder that may instantiate the given types. */
     public CallDecoding(StateTypes types) {
         graph = new GraphDecoding(types);
     }
 
     private record Known(CallShape today, StoredClass shape) {}
 
-    /** Takes the descriptions of classes that {@link ClassTable#describe} gave. */
+    /** Adds the class descriptions that {@link ClassTable#describe} returned. */
     public void classes(byte[] description) {
         graph.record(RecordSink.CLASSES, description);
     }
 
     /**
-     * Makes the arguments of a call.
+     * Decodes the arguments of a call.
      *
-     * @param bytes have the call; not kept
-     * @param stored the parameters when the call was written
-     * @param today the parameters to make arguments for: found by name; what is not there is 0 or null
-     * @param there objects that are there already, by their numbers among those of the call
-     * @throws StateReadException if that cannot be
+     * @param bytes contains the call; not retained
+     * @param stored the parameters at the time the call was written
+     * @param today the current parameters, matched by name; one that was not stored gets 0 or null
+     * @param there existing objects to use, by their numbers within the call
+     * @throws StateReadException if the arguments cannot be decoded
      */
     public @Nullable Object[] arguments(
             byte[] bytes, int from, int to, CallShape stored, CallShape today, Map<Integer, Object> there) {

@@ -5,8 +5,9 @@ import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
 
 /**
- * Writes the arguments of calls, one call after the other, with whatever they refer to. Objects are written by value, and are the same
- * object for one call only, unless they are {@linkplain Known known}. Allocates nothing once it has been used, for arguments that are values. For one thread.
+ * Encodes the arguments of calls, one call at a time, with the objects that they refer to. Objects are written by
+ * value, and keep their identity only within one call, unless they are {@linkplain Known known}. After warm-up, it
+ * allocates nothing for arguments that are values. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -18,30 +19,32 @@ public final class CallEncoding {
     private final int room;
     private StateWriter to;
 
-    /** Knows objects that are there when the call is read. */
+    /** Identifies the objects that will already exist when the call is decoded. */
     @FunctionalInterface
     public interface Known {
         /**
-         * Whether an object is there, so that neither it nor what it refers to is written.
+         * Returns whether an object will exist, so that neither it nor the objects that it refers to are written.
          *
-         * @param number of the object in the call
+         * @param number the object's number within the call
          */
         boolean has(Object object, long number);
     }
 
-    /** Creates one that describes classes in a table that others may use, too. */
+    /** Creates an encoder that registers classes in a possibly shared table. */
     public CallEncoding(ClassTable classes) {
         this(classes, 0);
     }
 
-    /** The same, which leaves room for a few bytes of the caller's at the beginning of {@link #bytes}. They count as written. */
+    /**
+     * Creates an encoder that reserves some bytes for the caller at the start of {@link #bytes}. They count as written.
+     */
     public CallEncoding(ClassTable classes, int room) {
         this.classes = classes;
         this.room = room;
         to = new StateWriter(classes, numbers);
     }
 
-    /** Begins a call; the arguments are to be put in their order. */
+    /** Begins a call. The caller then writes the arguments in order. */
     public StateWriter begin() {
         if (to.bytes().length > MOST_KEPT) {
             to = new StateWriter(classes, numbers);
@@ -53,9 +56,9 @@ public final class CallEncoding {
     }
 
     /**
-     * The same.
+     * Like {@link #begin()}, and names the call.
      *
-     * @param method what is called, for messages
+     * @param method the called method, for messages
      */
     public StateWriter begin(Object method) {
         StateWriter begun = begin();
@@ -64,11 +67,11 @@ public final class CallEncoding {
     }
 
     /**
-     * Ends a call: writes the objects that the arguments refer to.
+     * Ends a call, and writes the objects that the arguments refer to.
      *
-     * @param known is asked for each
-     * @return how many of {@link #bytes} were written
-     * @throws StateCaptureException if something cannot be saved
+     * @param known is consulted for each object
+     * @return the length of the encoding in {@link #bytes}
+     * @throws StateCaptureException if an object cannot be saved
      */
     public int end(Known known) {
         if (!to.queue().isEmpty()) {
@@ -97,12 +100,12 @@ public final class CallEncoding {
         }
     }
 
-    /** The objects among the arguments, and those that they lead to, that may be changed; until the next call begins. */
+    /** Returns the mutable objects that are reachable from the arguments. Valid until the next call begins. */
     public List<Object> objects() {
         return numbers.count() == 0 ? List.of() : numbers.objects();
     }
 
-    /** Has what was written at its beginning; until the next call begins. */
+    /** Returns the buffer that starts with the encoding. Valid until the next call begins. */
     public byte[] bytes() {
         return to.bytes();
     }

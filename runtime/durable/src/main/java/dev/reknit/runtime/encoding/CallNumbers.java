@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers within one call's arguments: 1, 2, 3 …. Allocates nothing while there are few. */
+/** Numbers the objects in one call's arguments: 1, 2, 3 …. Allocates nothing while there are few. */
 final class CallNumbers extends Numbers {
-    /** Up to so many, looking at all is faster than hashing. */
+    /** Up to this many objects, a linear search is faster than hashing. */
     private static final int FEW = 8;
 
     private @Nullable Object[] objects = new @Nullable Object[FEW];
@@ -67,7 +67,7 @@ final class CallNumbers extends Numbers {
         return hash ^ hash >>> 16;
     }
 
-    /** All that have one, in its order. */
+    /** Returns the numbered objects, in order. */
     List<Object> objects() {
         List<Object> all = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

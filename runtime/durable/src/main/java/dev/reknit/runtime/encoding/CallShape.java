@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The parameters of a method whose calls are written, as they stand in the log or as they are today.
+ * The parameters of a method whose calls are journaled: as stored in the journal, or as currently declared.
  *
  * @hidden Internal; not part of the API.
  */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the fields of an object whose class has changed since it was written. For one object and one thread. */
+/** Reads the fields of one object whose class has changed since it was written. Not thread-safe. */
 final class ChangedFields {
     private final StoredClass type;
     private final FieldMapping route;
@@ -15,7 +15,7 @@ final class ChangedFields {
 
     private int next;
 
-    /** Passes over the fields, and goes back to their beginning. */
+    /** Locates the stored fields, and leaves the input at the first one. */
     ChangedFields(StoredClass type, FieldMapping route, StateReader in, Scan scan) {
         this.type = type;
         this.route = route;
@@ -29,7 +29,7 @@ final class ChangedFields {
         in.at = from;
     }
 
-    /** The value of the next field of today, converted to its type; null if nothing was stored for it. */
+    /** Returns the value for the next current field, converted to its type; null if none was stored. */
     @Nullable
     Object take(StateReader in) {
         if (next >= route.sources().length) {
@@ -53,7 +53,7 @@ final class ChangedFields {
         return take(in) instanceof Number number ? number : 0;
     }
 
-    /** Goes to where the next field of today was stored; false if it was not. */
+    /** Positions the input at the stored value of the next current field. Returns false if none was stored. */
     boolean goToNext(StateReader in) {
         int source = route.sources()[next++];
         if (source < 0) {
@@ -63,7 +63,7 @@ final class ChangedFields {
         return true;
     }
 
-    /** Which of today's fields that are not final were not stored, by their places. */
+    /** Returns the positions of the current non-final fields that were not stored. */
     int[] added() {
         return route.added();
     }
@@ -74,12 +74,12 @@ final class ChangedFields {
                 .toArray();
     }
 
-    /** Goes on with the fields that are not final. */
+    /** Skips to the non-final fields. */
     void passFinalFields() {
         next = route.finals();
     }
 
-    /** Keeps the stored fields that no field of today takes. */
+    /** Retains the stored fields that match no current field. */
     void keepUnknown(Object owner, StateReader in) {
         if (route.unknown().length == 0) {
             return;

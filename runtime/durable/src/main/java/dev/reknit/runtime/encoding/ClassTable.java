@@ -8,37 +8,37 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers of the classes in what is written: 2, 3, 4 …. A class has the same number for as long as its description stays the same. Safe for use by
- * several threads.
+ * Numbers the classes in an encoding: 2, 3, 4 …. A class keeps its number as long as its description is unchanged.
+ * Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public final class ClassTable {
-    /** In the place of a class's number: more contents for an object that was begun in a record before. */
+    /** Instead of a class number: more contents for an object that an earlier record began. */
     static final int MORE = 0;
 
-    /** In the place of a class's number: changes of an object that was written before. */
+    /** Instead of a class number: changes to an object that was written earlier. */
     static final int CHANGES = 1;
 
     static final int FIRST = 2;
 
     private final List<Descriptor> described = new ArrayList<>();
 
-    /** Of that list; each call asks for it. */
+    /** The size of that list, which each call reads without the lock. */
     private volatile int size;
 
     private final Map<Descriptor, Integer> known = new HashMap<>();
 
-    /** By the numbers of serializers in this process. */
+    /** The class numbers, indexed by serializer id. */
     private volatile int[] numbers = {};
 
-    /** Those of which objects may come back; null for any. */
+    /** The types that recovery may instantiate; null for any. */
     private volatile @Nullable StateTypes types;
 
-    /** Creates an empty one. */
+    /** Creates an empty table. */
     public ClassTable() {}
 
-    /** Says of which classes objects may come back: of no others are they to be written. */
+    /** Sets the types that recovery may instantiate. Objects of other types must not be written. */
     public void allow(StateTypes readable) {
         types = readable;
     }
@@ -48,13 +48,13 @@ public final class ClassTable {
         return types;
     }
 
-    /** Who finds what is referred to when it is read. */
+    /** Returns the resolver for references to other durable objects. */
     StateOwners owners() {
         StateTypes readable = types;
         return readable == null ? StateOwners.NONE : readable.owners();
     }
 
-    /** Whether objects of a class that is written for the first time can be made again. */
+    /** Returns whether recovery can instantiate a class that is written for the first time. */
     boolean mayComeBack(Serializer serializer) {
         int[] now = numbers;
         StateTypes readable = types;
@@ -80,7 +80,7 @@ public final class ClassTable {
         return number;
     }
 
-    /** Takes a description that stands in what was read; in the order in which they stand there. */
+    /** Adds a description, and returns its number. Stored descriptions must be added in their stored order. */
     synchronized int add(Descriptor descriptor) {
         return known.computeIfAbsent(descriptor, any -> {
             described.add(any);
@@ -99,9 +99,9 @@ public final class ClassTable {
     }
 
     /**
-     * Describes all classes but some, for {@link CallDecoding#classes}.
+     * Encodes the descriptions of the newer classes, for {@link CallDecoding#classes}.
      *
-     * @param from how many to leave out, of those that were first
+     * @param from the number of earlier classes to omit
      */
     public byte[] describe(int from) {
         StateWriter to = new StateWriter(this, new CallNumbers());
@@ -110,9 +110,9 @@ public final class ClassTable {
     }
 
     /**
-     * Writes the descriptions of all classes but some.
+     * Writes the descriptions of the newer classes.
      *
-     * @param from how many to leave out, of those that were first
+     * @param from the number of earlier classes to omit
      */
     synchronized void write(int from, StateWriter to) {
         to.putCount(from + FIRST);

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The serializers of the platform's orders, and of those that it makes of others. */
+/** The serializers of the JDK's constant comparators, and of those that wrap another comparator. */
 final class Comparators {
     static final Map<Class<?>, Serializer> ALL = new HashMap<>();
 
@@ -51,7 +51,7 @@ final class Comparators {
         return of.isEmpty() ? null : of.get(0);
     }
 
-    /** The JDK does not reveal a lambda within {@code nullsFirst}, so such an order counts as a lambda itself. */
+    /** The JDK does not reveal a lambda within {@code nullsFirst}, so such a comparator counts as a lambda itself. */
     private static final class Nulls extends Serializer {
         private final Serializer plain;
         private final Serializer ofLambda;
@@ -88,7 +88,7 @@ final class Comparators {
         }
     }
 
-    /** What is made of another order. */
+    /** Registers a comparator that wraps another. */
     private static void ofAnother(
             String name,
             String fields,

@@ -8,8 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The serializer of objects that a woven class has as constants, {@code static final Status OPEN = new Status("open")}: written by the name of the field, so
- * that {@code ==} is true afterwards. Only where nothing in them changes: all their fields are final.
+ * The serializer for the constants of a woven class, such as {@code static final Status OPEN = new Status("open")}. A
+ * constant is written as the name of its field, so that {@code ==} still holds after recovery. This applies only to
+ * classes whose fields are all final.
  */
 final class ConstantSerializer extends Serializer {
     private static final Shape.Field NAME = new Shape.Field("constant", "Ljava/lang/String;", true);
@@ -77,7 +78,7 @@ final class ConstantSerializer extends Serializer {
         return Saveable.class.isAssignableFrom(type) || Serializers.of(type) instanceof FieldsSerializer;
     }
 
-    /** Whether a class, or a superclass, has any. */
+    /** Returns whether a class or a superclass has such constants. */
     static boolean hasAny(Class<?> type) {
         for (Class<?> each = type; hasFields(each); each = each.getSuperclass()) {
             if (!of(each).names.isEmpty()) {

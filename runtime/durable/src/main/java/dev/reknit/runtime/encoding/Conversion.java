@@ -3,7 +3,7 @@ package dev.reknit.runtime.encoding;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** From the type that a field had to the one it has: what loses nothing. */
+/** Lossless conversions from the stored type of a field to its current type. */
 final class Conversion {
     private static final Map<String, Character> BOXES = Map.of(
             "Ljava/lang/Boolean;", 'Z',
@@ -30,7 +30,7 @@ final class Conversion {
         return WIDER.getOrDefault(from, "").indexOf(to) >= 0;
     }
 
-    /** Throws if a field's values may not fit. Whether an object fits is seen when it is there. */
+    /** Throws if a field's stored values may not fit its current type. Objects are checked when they are loaded. */
     static void check(String owner, Shape.Field now, Shape.Field then) {
         char from = letter(then.type());
         char to = letter(now.type());
@@ -45,7 +45,7 @@ final class Conversion {
         }
     }
 
-    /** A type as a source has it. */
+    /** Returns a type's name as written in source code. */
     static String name(String descriptor) {
         return switch (descriptor.charAt(0)) {
             case 'Z' -> "boolean";

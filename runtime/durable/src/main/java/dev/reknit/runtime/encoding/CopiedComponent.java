@@ -6,9 +6,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection of which the constructor of a record has kept a copy. If its elements need the record to be made, it had none of them then.
+ * A collection that a record's constructor has copied. If its elements refer back to the record, they were still
+ * missing when the copy was made.
  *
- * @param size of what the constructor was given, at that time; -1 if that is no collection
+ * @param size the size of the constructor's argument at that time; -1 if it is not a collection
  */
 record CopiedComponent(
         Field component, @Nullable Object given, @Nullable Object copy, int size) {
@@ -21,9 +22,9 @@ record CopiedComponent(
     }
 
     /**
-     * Gives the copy what has come later.
+     * Refills the copy if elements were added to the original later.
      *
-     * @throws StateReadException if it does not take that
+     * @throws StateReadException if the copy is unmodifiable
      */
     @SuppressWarnings("unchecked") // It is a copy.
     void complete() {

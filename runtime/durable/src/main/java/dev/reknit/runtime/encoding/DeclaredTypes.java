@@ -15,8 +15,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The classes that the declared types of fields lead to: generic arguments, bounds, elements of arrays, the permitted subclasses of what is sealed, and what the fields
- * of all these declare. Not those of the platform.
+ * Computes the classes that are reachable through the declared types of fields: type arguments, bounds, array
+ * components, the permitted subclasses of sealed types, and transitively their fields. JDK classes are excluded.
  */
 final class DeclaredTypes {
     private final Set<Class<?>> found = new LinkedHashSet<>();
@@ -60,7 +60,7 @@ final class DeclaredTypes {
                 add(type.getGenericSuperclass());
             }
         } catch (LinkageError missing) {
-            return; // What is not there has no objects; it is missed when something was saved of it.
+            return; // A missing class has no instances; loading reports it if one was saved.
         }
     }
 

@@ -15,9 +15,10 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
 /**
- * Contents that wait because they ask their elements or keys for a hash or an order: maps and sets whose keys are objects, and changes of them.
- * They are filled when everything else has been read, and those first that a key of another one leads to. Where they lead to each other, some
- * hash is asked of an object that has not all its contents; so in the end, those are filled anew that do not find their keys.
+ * Defers filling the collections that call {@code hashCode} or a comparator on their keys: maps and sets whose keys are
+ * objects, and changes to them. They are filled after everything else is loaded, starting with those that another
+ * collection's keys refer to. If they refer to each other, some key is hashed before it is complete. So at the end, the
+ * collections that cannot find their keys are refilled.
  */
 final class DeferredContents {
     private static final int MOST_PASSES = 10;
@@ -29,10 +30,10 @@ final class DeferredContents {
     private final Deque<Waiting> passedOver = new ArrayDeque<>();
     private final BitSet seen = new BitSet();
 
-    /** Those that have waited since the last {@link #settle}. */
+    /** The collections that were filled late since the last {@link #settle}. */
     private final BitSet filled = new BitSet();
 
-    /** Those that lack entries. */
+    /** The collections that lack entries. */
     private final BitSet lacking = new BitSet();
 
     private boolean now;
@@ -42,7 +43,7 @@ final class DeferredContents {
         this.stored = stored;
     }
 
-    /** Where an object was left. */
+    /** The position at which filling an object was suspended. */
     private record Waiting(int slot, int piece, int at, int count) {}
 
     void add(int slot, int piece, int at, int count) {
@@ -61,26 +62,26 @@ final class DeferredContents {
         now = false;
     }
 
-    /** Whether what is being filled has waited, so that its keys are whole. */
+    /** Returns whether a deferred collection is being filled, so that its keys are complete. */
     boolean isNow() {
         return now;
     }
 
-    /** Says so; returns what was said before. */
+    /** Sets that flag, and returns its previous value. */
     boolean now(boolean is) {
         boolean before = now;
         now = is;
         return before;
     }
 
-    /** Fills all. */
+    /** Fills all deferred collections. */
     void fillAll() {
         while (!order.isEmpty() || !passedOver.isEmpty()) {
             fillIfWaiting((order.isEmpty() ? passedOver : order).removeFirst().slot, any -> false);
         }
     }
 
-    /** Fills all but some, which are left for {@link #fillAll}. */
+    /** Fills the deferred collections, except those that match, which are left for {@link #fillAll}. */
     void fillAllBut(IntPredicate later) {
         while (!order.isEmpty()) {
             Waiting next = order.removeFirst();
@@ -96,7 +97,7 @@ final class DeferredContents {
         return waiting.containsKey(slot);
     }
 
-    /** Fills one, and before it those that its keys lead to, but for some. */
+    /** Fills one deferred collection, after those that its keys refer to, except any that match {@code later}. */
     void fillIfWaiting(int slot, IntPredicate later) {
         Waiting next = waiting.get(slot);
         if (next != null) {
@@ -104,10 +105,13 @@ final class DeferredContents {
         }
     }
 
-    /** One whose keys were made, and the objects that they lead to which are still to be looked at. */
+    /** A collection whose keys were instantiated, and the reachable objects that are still to be visited. */
     private record Begun(Waiting waiting, List<Integer> open) {}
 
-    /** Fills it after all that its keys lead to; without recursion, since sets of neighbours lead to each other as far as a graph goes. */
+    /**
+     * Fills a collection after all that its keys refer to. Iterative, since sets of neighbours can chain through a
+     * whole graph.
+     */
     private void fill(Begun first, IntPredicate later) {
         Deque<Begun> begun = new ArrayDeque<>(List.of(first));
         for (Begun last = begun.peek(); last != null; last = begun.peek()) {
@@ -148,16 +152,16 @@ final class DeferredContents {
         graph.drain();
     }
 
-    /** A map or set has taken two keys for one. */
+    /** Notes that a map or set has treated two keys as equal. */
     void collapsed(int slot) {
         lacking.set(slot);
     }
 
     /**
-     * All is there: fills anew what was filled too early.
+     * Refills the collections that were filled too early. Called when all objects are loaded.
      *
-     * @param constructed the slots of the objects that their own constructors have made
-     * @param broken takes the names of the maps and sets that lack entries, or do not find them, all the same
+     * @param constructed the slots of the objects that their own constructors have created
+     * @param broken receives the names of the maps and sets that still lack entries, or cannot find them
      */
     void settle(BitSet constructed, Consumer<String> broken) {
         if (filled.isEmpty() && lacking.isEmpty()) {
@@ -174,7 +178,7 @@ final class DeferredContents {
             wrong = wrong(all);
         }
         for (int each : all) {
-            // What a queue has cannot be looked for; and if a comparator still throws, that is to be told.
+            // A queue's order cannot be tested, so refill it. A comparator that still throws is now reported.
             if (lacking.get(each) || stored.slots().objects[each] instanceof Queue) {
                 fillAnew(each, true);
             }
@@ -185,7 +189,9 @@ final class DeferredContents {
         lacking.clear();
     }
 
-    /** An object may have kept a hash from when it was not whole; whether there was any. */
+    /**
+     * Clears the hash codes that objects may have cached while they were incomplete. Returns whether there were any.
+     */
     private boolean forgetHashes(BitSet constructed) {
         boolean any = false;
         for (int slot = 0; slot < stored.slots().count(); slot++) {
@@ -239,7 +245,7 @@ final class DeferredContents {
         }
     }
 
-    /** All that an object refers to. */
+    /** Collects the slots of all objects that an object refers to. */
     private void references(int slot, List<Integer> to) {
         stored.scan().object(stored, slot, number -> to.add(stored.slot(number)));
     }

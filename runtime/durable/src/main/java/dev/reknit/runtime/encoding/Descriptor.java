@@ -5,13 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands in the bytes about a class, so that they can be read without it.
+ * The stored description of a class, by which its instances can be read without the class.
  *
- * @param levels the shapes of the class and its superclasses, the highest first; never empty
- * @param contents what follows the fields
- * @param version of the codec; else 0
- * @param constants the names of an enum's constants, by ordinal; else empty
- * @param fields the fields of all levels in the order in which they are written: the final ones of each level, then the others
+ * @param levels the shapes of the class and its superclasses, the topmost first; never empty
+ * @param contents the kind of data that follows the fields
+ * @param version the version of the codec; otherwise 0
+ * @param constants the names of an enum's constants, by ordinal; otherwise empty
+ * @param fields the fields of all levels in written order: the final ones of each level, then the others
  */
 record Descriptor(
         Kind kind,
@@ -70,7 +70,7 @@ record Descriptor(
         return -1;
     }
 
-    /** How many of the fields an object gets when it is made. */
+    /** Returns the number of final fields, which an object receives when it is instantiated. */
     int finals() {
         return (int) fields.stream().filter(Shape.Field::isFinal).count();
     }

@@ -12,8 +12,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the objects of a stored graph that use their parts when they are made, and cannot be {@linkplain DeferredContents filled later}: a {@code Set.of} or
- * {@code Map.of} whose keys are objects, and a record whose constructor copies or checks its components. For one thread.
+ * Finds the objects of a stored graph that use their parts during construction, and so cannot be
+ * {@linkplain DeferredContents filled later}: a {@code Set.of} or {@code Map.of} whose keys are objects, and a record
+ * whose constructor copies or checks its components. Not thread-safe.
  */
 final class EagerObjects {
     private static final Set<String> HASHING = Set.of(
@@ -24,12 +25,12 @@ final class EagerObjects {
 
     private final StoredGraph stored;
 
-    /** As far as they were found out. */
+    /** The record classes that are known so far to be eager. */
     private final Set<StoredClass> records = new HashSet<>();
 
     private final BitSet all = new BitSet();
 
-    /** Of which slots it is known whether an eager object is made with theirs, and of which that is so. */
+    /** The slots that were examined, and (in {@code leading}) those whose instantiation requires an eager object. */
     private final BitSet known = new BitSet();
 
     private final BitSet leading = new BitSet();
@@ -39,7 +40,7 @@ final class EagerObjects {
         this.stored = stored;
     }
 
-    /** The graph is another. */
+    /** Discards the results, because the graph has changed. */
     void clear() {
         if (searched) {
             searched = false;
@@ -49,7 +50,7 @@ final class EagerObjects {
         }
     }
 
-    /** The records of a class are eager. */
+    /** Notes that the instances of a record class are eager. */
     void add(StoredClass record) {
         records.add(record);
         clear();
@@ -79,7 +80,7 @@ final class EagerObjects {
         return isAny() && all.get(slot);
     }
 
-    /** The slots of the keys or components of one. */
+    /** Returns the slots of an eager object's keys or components. */
     List<Integer> parts(int slot) {
         List<Integer> parts = new ArrayList<>();
         Descriptor type = stored.typeOf(slot).descriptor;
@@ -90,12 +91,12 @@ final class EagerObjects {
         return parts;
     }
 
-    /** Whether one would have to be made to give an object its fields and contents. */
+    /** Returns whether filling an object's fields and contents requires instantiating an eager object. */
     boolean isNeededBy(int slot) {
         return isAny() && refersTo(slot, this::isMadeWith);
     }
 
-    /** Whether an object needs, for the same, one of some that are being made. */
+    /** Returns whether filling an object requires one of the objects that are currently being instantiated. */
     boolean needsOneOf(int slot, BitSet underWay) {
         Set<Integer> seen = new HashSet<>();
         return refersTo(slot, start -> {
@@ -114,7 +115,7 @@ final class EagerObjects {
         return found[0];
     }
 
-    /** Whether an object is still to be made, and an eager one with it. */
+    /** Returns whether an object is not yet instantiated, and instantiating it requires an eager object. */
     boolean isMadeWith(int slot) {
         if (stored.slots().objects[slot] != null || !isAny()) {
             return false;
@@ -138,7 +139,10 @@ final class EagerObjects {
         });
     }
 
-    /** Gives the names of the sets and maps that were made and do not find all their keys: a hash was asked of one that was not whole. */
+    /**
+     * Enumerates the names of the created sets and maps that cannot find all their keys, because an incomplete key was
+     * hashed.
+     */
     void forEachBroken(BitSet constructed, Consumer<String> to) {
         @Nullable Object[] objects = stored.slots().objects;
         for (int slot = all.nextSetBit(0); slot >= 0; slot = all.nextSetBit(slot + 1)) {

@@ -28,7 +28,7 @@ final class EditHistories {
     private @Nullable FieldValues values;
     private long encodings;
 
-    /** The bytes of new byte arrays since all was last written. */
+    /** The total size of new byte arrays since the whole graph was last written. */
     private long binaryBytes;
 
     /** An object's number; mutable so that a lookup allocates nothing. */
@@ -83,7 +83,9 @@ final class EditHistories {
         }
     }
 
-    /** Has each object written whole when it changes next. Keeps the fields, which an {@link Audit} compares. */
+    /**
+     * Makes the next change of each object write it whole. Keeps the field histories, which an {@link Audit} compares.
+     */
     void forgetAll() {
         byNumber.values().removeIf(EditHistory.class::isInstance);
         byNumber.values().forEach(each -> each.reset(History.NONE));

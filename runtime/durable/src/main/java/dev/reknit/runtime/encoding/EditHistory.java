@@ -18,13 +18,13 @@ final class EditHistory extends History {
     private static final byte[] NO_BYTES = {};
     private static final int[] NO_STARTS = {};
 
-    /** Knows the changes since the newest revision; null if these have to be found by comparing. */
+    /** Records the changes since the newest revision; null if they must be found by comparison. */
     @Nullable
     SpliceRecorder recorder;
 
     private final int firstRevision;
 
-    /** The retained edits, each behind its length. */
+    /** The retained edits, each preceded by its length. */
     private byte[] edits = NO_BYTES;
 
     private int[] starts = NO_STARTS;
@@ -78,7 +78,7 @@ final class EditHistory extends History {
         return contents;
     }
 
-    /** Adds an edit, which stands behind its length in a range of bytes. */
+    /** Adds an edit, given as a range of bytes that starts with its length. */
     void add(byte[] bytes, int from, int to) {
         int added = to - from;
         int limit = estimatedLength();

@@ -283,7 +283,10 @@ final class EditWriter {
         output.end();
     }
 
-    /** Continues a history behind the whole collection, so that the log can go on with edits whatever a file has. */
+    /**
+     * Writes the revision after the whole collection, so that the journal can continue with edits regardless of the
+     * checkpoint file.
+     */
     private @Nullable History nameRevision(EditHistory history, long length) {
         if (length < MIN_COLLECTION_BYTES) {
             return null;

@@ -9,7 +9,7 @@ import java.util.Map;
 final class EditedFields {
     private final Map<Integer, byte[]> byIndex = new HashMap<>(4);
 
-    /** Reads an entry behind its first byte. */
+    /** Reads an entry, starting after its first byte. */
     void read(ByteInput in) {
         while (!in.atEnd()) {
             int index = in.count();

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The types that a field or parameter declares for the elements of its collection, and for those of collections in it. What was saved may have been
- * declared with others: numbers are made wider as those of fields are, all else is refused.
+ * Checks loaded collections, including nested ones, against the element types that a field or parameter now declares.
+ * The stored elements may have had other types: numbers are widened like fields, and any other mismatch is rejected.
  */
 final class ElementTypes {
     private final Variable variable;
@@ -22,7 +22,7 @@ final class ElementTypes {
         this.variable = variable;
     }
 
-    /** Whether a declared type is one of those whose type arguments are looked at. */
+    /** Returns whether the type arguments of a declared type are checked. */
     static boolean hasElements(Class<?> type) {
         return Collection.class.isAssignableFrom(type)
                 || Map.class.isAssignableFrom(type)
@@ -30,7 +30,10 @@ final class ElementTypes {
                 || type == AtomicReference.class;
     }
 
-    /** Gives what is to be in the place of a value: the same, unless it is another number, or had other elements and cannot be changed. */
+    /**
+     * Returns the value to use: the same object, unless it is a widened number, or an immutable collection whose
+     * elements were converted.
+     */
     @Nullable
     Object convert(ResolvedType declared, @Nullable Object value) {
         return value == null || declared.raw().isInstance(value)
@@ -48,7 +51,7 @@ final class ElementTypes {
                 + " had another type when they were saved, and are in an immutable container. " + variable.cure());
     }
 
-    @SuppressWarnings("unchecked") // What it may hold is found out here.
+    @SuppressWarnings("unchecked") // The element types are checked here.
     private @Nullable Object contents(ResolvedType declared, @Nullable Object value) {
         List<ResolvedType> arguments = declared.arguments();
         try {

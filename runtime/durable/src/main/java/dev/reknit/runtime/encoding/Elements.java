@@ -6,14 +6,17 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * Tells how much there is to read of an object, without reading it.
+ * Estimates the cost of reading an object, without reading it.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Elements {
     private Elements() {}
 
-    /** How many an array or a collection has. 0 for collections of others, which may do anything to tell their size, and for views, which may throw. */
+    /**
+     * Returns the size of an array or a collection. Returns 0 for third-party collections, whose {@code size} may do
+     * anything, and for views, whose {@code size} may throw.
+     */
     public static int count(Object object) {
         Class<?> type = object.getClass();
         if (type.isArray()) {

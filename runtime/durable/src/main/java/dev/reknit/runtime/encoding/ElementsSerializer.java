@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The serializer of a collection of the platform: what it is made from, then its elements in their order. */
+/** The serializer of a JDK collection: its construction parameters, then its elements in order. */
 final class ElementsSerializer extends Serializer {
     private static final String SIZE = "=size I";
 
@@ -14,10 +14,10 @@ final class ElementsSerializer extends Serializer {
     private final boolean asks;
 
     /**
-     * What a collection or map has besides its contents.
+     * The construction parameters of a collection or map, such as its comparator.
      *
-     * @param fields separated by line ends; all final
-     * @param make takes the fields, and how many elements are to be expected
+     * @param fields their declarations, one per line; all final
+     * @param make reads the fields, and creates an empty collection for the expected size
      */
     record Basis<T>(String fields, java.util.function.BiConsumer<T, StateWriter> write, Maker<T> make) {
         static <T> Basis<T> sized(java.util.function.IntFunction<T> make) {
@@ -29,7 +29,7 @@ final class ElementsSerializer extends Serializer {
         }
     }
 
-    /** Makes an empty one. */
+    /** Creates an empty collection. */
     interface Maker<T> {
         T make(StateReader from, int size);
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The serializer of a map of the platform: what it is made from, then its keys and values in their order. */
+/** The serializer of a JDK map: its construction parameters, then its keys and values in order. */
 final class EntriesSerializer extends Serializer {
     private final ElementsSerializer.Basis<Map<?, ?>> basis;
 

@@ -10,7 +10,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The serializers of the collections that are made for one enum. In the bytes, any constant of it stands for the enum. */
+/** The serializers of {@code EnumMap} and {@code EnumSet}. The enum type is stored as one of its constants. */
 final class Enums {
     private static final String SAMPLE = "=of Ljava/lang/Object;";
 
@@ -67,7 +67,7 @@ final class Enums {
         return constants[0];
     }
 
-    /** Finds for which enum an empty map is: only its serialized form tells. */
+    /** Finds the key type of an empty map, which only its serialized form reveals. */
     private static final class KeyType {
         private @Nullable Class<?> found;
 

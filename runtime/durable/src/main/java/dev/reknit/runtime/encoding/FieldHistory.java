@@ -30,7 +30,7 @@ final class FieldHistory extends History {
         }
     }
 
-    /** Writes the fields that changed after a revision, each behind its index and length. */
+    /** Writes the fields that changed after a revision, each preceded by its index and length. */
     void writeChanged(long base, FieldValues values, StateWriter to) {
         count++;
         for (int field = 0; field < known.length; field++) {

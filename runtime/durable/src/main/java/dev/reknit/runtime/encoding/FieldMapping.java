@@ -7,13 +7,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where each field of a class stands in the bytes of an object that was written when the class had other fields.
+ * Maps the current fields of a class to the fields of an object that an earlier version of the class has written.
  *
- * @param sources for each field of today, in the order in which it is taken: the index of the field as stored; -1 for none
- * @param stored the fields as stored, in their order
- * @param today the fields of today, in the order in which they are taken
- * @param unknown the indexes of stored fields that no field takes
- * @param finals how many of today's fields are taken when the object is made
+ * @param sources for each current field, in reading order, the index of the stored field; -1 for none
+ * @param stored the stored fields, in their order
+ * @param today the current fields, in reading order
+ * @param unknown the indexes of the stored fields that match no current field
+ * @param finals the number of current fields that are read when the object is instantiated
  */
 record FieldMapping(int[] sources, List<Shape.Field> stored, List<Shape.Field> today, int[] unknown, int finals) {
 
@@ -52,19 +52,22 @@ record FieldMapping(int[] sources, List<Shape.Field> stored, List<Shape.Field> t
         return new FieldMapping(sources, then.fields(), now.fields(), Arrays.copyOf(unknown, count), now.finals());
     }
 
-    /** Which of today's fields that are not final were not stored, by their places. */
+    /** Returns the positions of the current non-final fields that were not stored. */
     int[] added() {
         return IntStream.range(finals, sources.length)
                 .filter(each -> sources[each] < 0)
                 .toArray();
     }
 
-    /** The names of stored fields that no field takes. */
+    /** Returns the names of the stored fields that match no current field. */
     List<String> lost() {
         return Arrays.stream(unknown).mapToObj(each -> stored.get(each).name()).toList();
     }
 
-    /** The index of a field of today among those stored: by its name, else by a former one, of the level of the same class. */
+    /**
+     * Returns the index of the stored field for a current one: in the same class of the hierarchy, by its name or else
+     * a former name.
+     */
     private static int source(Descriptor then, Shape level, Shape.Field field) {
         List<Shape> levels = new ArrayList<>();
         for (Shape each : then.levels()) {

@@ -8,17 +8,18 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What a program says about the fields in what it writes, for programs of other versions that run at the same time. An older one would take a renamed field for a new one, and go on
- * without its value.
+ * Notes about renamed and retained fields, which a process writes for processes of other versions that run at the same
+ * time. Without them, an older version would treat a renamed field as unknown, and continue without its value.
  *
- * @param text a line {@code Class.field former} for each former name of a field, and {@code Class.field} for each field that the writer only keeps for others
+ * @param text a line {@code Class.field former} for each former name of a field, and {@code Class.field} for each field
+ *     that the writer only retains for other versions
  * @hidden Internal; not part of the API.
  */
 public record FieldNotes(String text) {
-    /** Where there is nothing to say. */
+    /** The empty notes. */
     public static final FieldNotes NONE = new FieldNotes("");
 
-    /** Those of this program about the classes that some records of type {@link RecordSink#CLASSES} describe. */
+    /** Returns this version's notes on the classes that some {@link RecordSink#CLASSES} records describe. */
     public static FieldNotes of(List<byte[]> classes, StateTypes types) {
         Set<String> lines = new TreeSet<>();
         forEach(classes, types, (name, stored, today) -> {
@@ -33,9 +34,9 @@ public record FieldNotes(String text) {
     }
 
     /**
-     * Refuses what has a field under a later name than this program knows.
+     * Rejects a state in which a newer version has renamed a field of this version.
      *
-     * @throws StateReadException if it does
+     * @throws StateReadException if there is such a field
      */
     public void check(List<byte[]> classes, StateTypes types) {
         if (!text.isEmpty()) {

@@ -2,20 +2,23 @@ package dev.reknit.runtime.encoding;
 
 import org.jspecify.annotations.Nullable;
 
-/** Adds up the hashes of what a woven object would save, for {@link WrittenHash}: its own code reads fields several times as fast as reflection. */
+/**
+ * Sums the hashes of the fields that a woven object would save, for {@link WrittenHash}. The object's own code reads
+ * fields several times as fast as reflection.
+ */
 final class FieldSum extends StateWriter {
     private static final @Nullable Object[] NONE = {};
 
     private final WrittenHash values;
 
-    /** For what these fields refer to; made when it is first needed. */
+    /** The instance for the objects that these fields refer to; created on first use. */
     private @Nullable FieldSum inner;
 
     private boolean busy;
     private long sum;
     private int depth;
 
-    /** What the fields referred to before the call: so many of these, from a place on. */
+    /** The old values of the reference fields, in the range from {@code from} to {@code to}. */
     private @Nullable Object[] before = NONE;
 
     private int from;
@@ -26,7 +29,7 @@ final class FieldSum extends StateWriter {
         this.values = values;
     }
 
-    /** Of all fields of an object. */
+    /** Returns the sum over all fields of an object. */
     long ofAll(Saveable object, int howDeep) {
         if (busy) {
             FieldSum next = inner;
@@ -46,7 +49,7 @@ final class FieldSum extends StateWriter {
         }
     }
 
-    /** Of those that are not final, as {@link WrittenHash#fields} has them. */
+    /** Returns the sum over the non-final fields, given their old values as in {@link WrittenHash#fields}. */
     long ofChanging(Saveable object, int howDeep, @Nullable Object[] old, int first, int end) {
         begin(howDeep);
         if (first < end) {

@@ -13,15 +13,18 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What is particular about final fields: what they refer to has to be there before the object, or is there and stays. */
+/**
+ * The handling of final fields. The value of a final field must exist before its holder is instantiated; in a
+ * constructed object, it already exists and cannot be replaced.
+ */
 final class FinalFields {
     private FinalFields() {}
 
     /**
-     * Orders an object and what its final fields lead to, without recursion, so that each comes after what it needs.
+     * Instantiates an object and the objects that its final fields lead to, dependencies first, without recursion.
      *
-     * @param todo whether an object is still to be made
-     * @param make makes one
+     * @param todo tests whether an object is still to be instantiated
+     * @param make instantiates one
      */
     static void deepestFirst(
             StoredGraph stored, int start, java.util.function.IntPredicate todo, java.util.function.IntConsumer make) {
@@ -48,10 +51,10 @@ final class FinalFields {
     }
 
     /**
-     * Throws if what a final field refers to cannot be filled with what was saved for it.
+     * Throws if the object in a final field cannot be filled with the saved state.
      *
-     * @param made what stands for the saved object already; null for nothing
-     * @param serializer of the class of the saved object, if it is woven
+     * @param made the object that already represents the saved one, or null
+     * @param serializer the serializer of the saved object's class, if that is woven
      */
     static void check(
             Object there, @Nullable Object made, Descriptor then, @Nullable Serializer serializer, Serializer today) {
@@ -100,9 +103,10 @@ final class FinalFields {
     }
 
     /**
-     * Those of a constructed object that hold other values than were saved, each as {@code Class.field}.
+     * Returns the final fields of a constructed object whose values differ from the saved ones, each as
+     * {@code Class.field}.
      *
-     * @param saved stands where its saved fields begin, and stays there
+     * @param saved positioned at the saved fields; not advanced
      */
     static List<String> differing(Object there, StoredClass type, ByteInput saved, GraphDecoding graph) {
         List<String> names = new ArrayList<>(0);
@@ -140,7 +144,9 @@ final class FinalFields {
         return found.size() == 1 ? found.get(0) : null;
     }
 
-    /** Also by their texts, since numbers are widened, and not all values have {@code equals}. */
+    /**
+     * Also compares the string forms, since numbers may have been widened, and not all values define {@code equals}.
+     */
     private static boolean differs(Field field, Object there, StateReader in, char letter) {
         try {
             field.setAccessible(true);

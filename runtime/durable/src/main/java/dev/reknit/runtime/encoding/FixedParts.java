@@ -13,17 +13,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills what a final field refers to through something that cannot be filled itself: the list in a record, the dates in a {@code List.of}, the array in an
- * {@code Optional}. What the constructor has made is paired with what was saved by name, key or place. For one thread.
+ * Fills the mutable objects that a final field reaches through an immutable one: the list in a record, the dates in a
+ * {@code List.of}, the array in an {@code Optional}. The objects that the constructor created are paired with the saved
+ * ones by name, key or position. Not thread-safe.
  */
 final class FixedParts {
-    /** Each element of a set is held against each. */
+    /** The largest set whose elements are paired; pairing takes quadratic time. */
     private static final int MOST_OF_SET = 256;
 
     private final GraphDecoding graph;
     private final StoredGraph stored;
 
-    /** The slots from which nothing is reached that can be changed. */
+    /** The slots from which no mutable object is reachable. */
     private final BitSet constant = new BitSet();
 
     FixedParts(GraphDecoding graph) {
@@ -31,7 +32,7 @@ final class FixedParts {
         this.stored = graph.stored();
     }
 
-    /** Whether objects get all that they hold when they are made. */
+    /** Returns whether instances receive all their contents when they are instantiated. */
     static boolean isFixed(Descriptor type) {
         return type.finals() == type.fields().size()
                 && (type.contents() == Contents.NONE
@@ -40,9 +41,9 @@ final class FixedParts {
     }
 
     /**
-     * Fills the parts of an object whose class is the one that was saved, or a collection like that.
+     * Fills the parts of an object of the saved class, or of an equivalent collection.
      *
-     * @throws StateReadException if it cannot be told which is which
+     * @throws StateReadException if the pairing is ambiguous
      */
     void refill(int slot, Object there) {
         StoredClass type = stored.typeOf(slot);
@@ -89,7 +90,9 @@ final class FixedParts {
         return graph.value(in).equals(value);
     }
 
-    /** A set has no order. Its elements are known by their classes and the values of their final fields, such as a name. */
+    /**
+     * A set has no order. Its elements are known by their classes and the values of their final fields, such as a name.
+     */
     private List<Object> alike(long saved, List<Object> elements) {
         if (elements.size() > MOST_OF_SET) {
             return List.of();
@@ -163,7 +166,7 @@ final class FixedParts {
         }
     }
 
-    /** The objects that something refers to, in the order in which they are written. */
+    /** Returns the objects that a write action refers to, in the order in which they are written. */
     private static List<Object> held(Consumer<StateWriter> write) {
         List<Object> held = new ArrayList<>();
         StateWriter to = new StateWriter(new ClassTable(), new Numbers() {

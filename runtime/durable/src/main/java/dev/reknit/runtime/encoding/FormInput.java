@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Plays what a {@link FormOutput} has recorded back to one class of a library object. */
+/** Replays the recording of a {@link FormOutput} to one class of a library object. */
 final class FormInput extends ObjectInputStream {
     private final Map<String, @Nullable Object> fields;
     private final Iterator<@Nullable Object> objects;

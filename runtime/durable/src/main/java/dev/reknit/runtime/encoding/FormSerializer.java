@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves a library object through the serialized form that its class defines. CapturableTypes keep that form stable across
+ * Saves a library object through the serialized form that its class defines. Libraries keep that form stable across
  * versions, and rebuild their hash tables from it. The contents of the record are the output of a {@link FormWriter}.
  */
 final class FormSerializer extends Serializer {
@@ -41,7 +41,10 @@ final class FormSerializer extends Serializer {
         contents.forEach(to::putReference);
     }
 
-    /** Returns what {@link #write} puts for an object; nothing if it is not saved through a serialized form. */
+    /**
+     * Returns the values that {@link #write} writes for an object, or an empty list if the object is not saved through
+     * a serialized form.
+     */
     static List<@Nullable Object> contents(Object object) {
         try {
             return Serializers.of(object.getClass()) instanceof FormSerializer
@@ -54,7 +57,10 @@ final class FormSerializer extends Serializer {
         }
     }
 
-    /** Returns a blank object if its contents have to wait, or lead back to it; {@link #fill} completes that. */
+    /**
+     * Reads the object. Returns a blank instance instead if its contents must be read later or refer back to it;
+     * {@link #fill} then completes the instance.
+     */
     @Override
     Object make(StateReader from) {
         if (from.refersToObjects() && (form == Form.IN_PLACE || from.isInFinalCycle())) {

@@ -35,7 +35,7 @@ final class FormWriter {
     static final int OBJECT = 1;
     static final int ARRAY = 2;
     static final int CLASS = 3;
-    /** An embedded object or array, by the order in which they begin. */
+    /** A back reference to an embedded object or array. They are numbered in the order in which they begin. */
     static final int EARLIER = 4;
 
     static final int LIST = 5;

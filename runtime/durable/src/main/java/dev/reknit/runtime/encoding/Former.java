@@ -12,8 +12,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How objects of a class of the platform were written by an earlier version, for stores that have such. What is made is written as today, so a
- * checkpoint cannot build on one that has this serializer.
+ * Reads JDK values in the encoding of an earlier version. The decoded value is written back in the current encoding, so
+ * an incremental checkpoint cannot build on a checkpoint that uses this serializer.
  */
 final class Former extends Serializer {
     private static final Map<String, Former> ALL = new HashMap<>();
@@ -36,7 +36,7 @@ final class Former extends Serializer {
         this.make = make;
     }
 
-    /** Beyond the year 9999 it was written without the sign that it is read with. */
+    /** Parses a year and month. Years beyond 9999 were written without the plus sign that the parser requires. */
     static YearMonth yearMonth(String text) {
         return YearMonth.parse(text.matches("\\d{5,}-.*") ? '+' + text : text);
     }
@@ -53,7 +53,7 @@ final class Former extends Serializer {
         ALL.put(shape.name(), new Former(today, shape, make));
     }
 
-    /** The serializer that a description is of; null if it is of none of these. */
+    /** Returns the legacy serializer that matches a stored descriptor, or null if there is none. */
     static @Nullable Serializer of(Descriptor then) {
         Former serializer = ALL.get(then.name());
         return serializer != null && serializer.shapes().equals(then.levels()) ? serializer : null;

@@ -17,16 +17,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes objects from the records of a {@link GraphEncoding} and of those that build on it. First it is given all records, the oldest
- * first, then it is asked for the roots. For one thread.
+ * Rebuilds objects from the records of a full {@link GraphEncoding} and of the incremental encodings that follow it.
+ * Pass all records first, oldest first, then read the roots. Not thread-safe.
  *
- * <p>An object is made when it is first referred to, by its class's code, which takes the final fields; its other fields and its contents are
- * read later, in a {@link LoadOrder}. What asks its elements for their hash or order gets them last, in {@link DeferredContents}.
+ * <p>An object is created at the first reference to it, by generated code that reads its final fields. Its other fields
+ * and its contents are loaded later, in {@link LoadOrder}. Hashed and sorted collections are filled last, by
+ * {@link DeferredContents}.
  *
  * @hidden Internal; not part of the API.
  */
 public final class GraphDecoding {
-    /** How deep final fields may lead before what they refer to is made the other way round. */
+    /** Bounds the recursion through final fields. From half this depth on, objects are created deepest first. */
     static final int DEEPEST = 200;
 
     private final StateTypes types;
@@ -41,60 +42,60 @@ public final class GraphDecoding {
     private final FixedParts fixed = new FixedParts(this);
     private final AssignedFinals assigned = new AssignedFinals(this);
 
-    /** The comparators and clocks that the constructor of the root has set. */
+    /** The comparators and clocks that the root's constructor has set. */
     private Map<ConstructorValues.Name, Object> constructed = Map.of();
 
-    /** What is done when all final fields are known. */
+    /** Actions to run once all final fields have been paired with saved objects. */
     private final List<Runnable> afterFinals = new ArrayList<>(0);
 
     private final BitSet underWay = new BitSet();
 
-    /** Which objects were made by their own constructors. */
+    /** The slots whose objects were created by application constructors, and are only refilled. */
     private final BitSet given = new BitSet();
 
     private final EagerObjects eager = new EagerObjects(stored);
     private final LoadOrder order = new LoadOrder(this, stored, eager, underWay);
 
-    /** At which depth fields are read without eager objects; -1 for none. */
+    /** The depth at which fields are read without creating eager objects; -1 for none. */
     private int withoutEager = -1;
 
     private int depth;
 
-    /** Whether what is read is for a field that is not there any more, and of which objects that is true. */
+    /** Whether the current value belongs to a removed field. {@link #lenientSlots} has the objects reached that way. */
     private boolean lenient;
 
-    /** Those that have all that they had. */
+    /** The slots whose objects are completely restored. */
     private final BitSet settled = new BitSet();
 
-    /** Whether elements of collections have other types than they had. */
+    /** Whether the decoded state differs from the stored bytes, for example because element types were converted. */
     private boolean converted;
 
-    /** What was asked for; null if it was not there. */
+    /** The object that {@link #fill(Object, long)} restores; null if the root is created from its record. */
     private @Nullable Object root;
 
-    /** Which objects have a state of their own, and were saved with this one by an earlier version. */
+    /** The slots of objects that have their own durable state, but that an earlier version saved in this graph. */
     private final BitSet owners = new BitSet();
 
     private final BitSet lenientSlots = new BitSet();
 
-    /** Whether objects are notified that they were recovered. */
+    /** Whether {@link dev.reknit.AfterRecovery} methods are called. */
     private boolean notifies = true;
-    /** The objects that are kept as they are stored, although their class is known. */
+    /** The slots that are preserved as stored bytes, although their class is known. */
     private final BitSet opaque = new BitSet(0);
 
     private final UnknownParts unknown;
 
-    /** Creates one that may make objects of some classes. */
+    /** Creates a decoding that may instantiate the given types. */
     public GraphDecoding(StateTypes types) {
         this.types = types;
         this.unknown = new UnknownParts(stored, types, this::canResolve);
     }
 
     /**
-     * Takes a record. Keeps the bytes.
+     * Adds a record. The array is not copied.
      *
-     * @param type as {@link RecordSink} has it
-     * @throws StateReadException if it is damaged
+     * @param type a record type of {@link RecordSink}
+     * @throws StateReadException if the record is corrupt
      */
     public void record(int type, byte[] bytes) {
         stored.record(type, bytes);
@@ -102,9 +103,9 @@ public final class GraphDecoding {
     }
 
     /**
-     * Makes an object, with all it refers to.
+     * Creates the object with a number, and all objects reachable from it.
      *
-     * @throws StateReadException if it cannot be made
+     * @throws StateReadException if an object cannot be created
      */
     public Object read(long number) {
         return ApplicationCode.run(() -> {
@@ -116,9 +117,9 @@ public final class GraphDecoding {
     }
 
     /**
-     * Fills an object that its own constructor made, and what its final fields refer to.
+     * Restores the state of an already constructed object, including the objects in its final fields.
      *
-     * @throws StateReadException if it cannot be filled; it may have a part of its contents then
+     * @throws StateReadException if the state cannot be restored; the object may then be partly filled
      */
     public void fill(Object root, long number) {
         ApplicationCode.run(() -> {
@@ -156,7 +157,7 @@ public final class GraphDecoding {
             reader.enter(stored.part(slots.parts[slot]), slots.places[slot], slots.ends[slot], -1);
             reader.begin(StoredClass.NONE);
             for (Shape.Field each : type.fields()) {
-                lenient = true; // It may be a field that the class has no more.
+                lenient = true; // The class may no longer have this field.
                 values.put(names.get(each), reader.boxed(each.letter()));
             }
             lenient = false;
@@ -176,7 +177,7 @@ public final class GraphDecoding {
         }
     }
 
-    /** The arguments of a call, which stand before the objects that they refer to. */
+    /** Decodes the arguments of a call. In the bytes, they precede the objects that they refer to. */
     @Nullable
     Object[] arguments(
             byte[] bytes, int from, int to, StoredClass call, List<Shape.Field> today, Map<Integer, Object> there) {
@@ -211,7 +212,7 @@ public final class GraphDecoding {
         });
     }
 
-    /** Reads a value of the platform, which refers to nothing. */
+    /** Reads an inline JDK value, which contains no references. */
     Object value(ByteInput in) {
         return ApplicationCode.run(() -> {
             StateReader.Place place = reader.leave();
@@ -224,17 +225,17 @@ public final class GraphDecoding {
         });
     }
 
-    /** The final fields, each as {@code Class.field}, to which a constructor has given other values than were saved. */
+    /** Returns the final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
     public List<String> differingFinalFields() {
         return differing.stream().distinct().toList();
     }
 
-    /** The kinds of maps and sets that have fewer entries than were saved, since some of their keys are equal now. */
+    /** Returns the types of the maps and sets that lost entries because some of their keys have become equal. */
     public Set<String> collapsed() {
         return collapsed;
     }
 
-    /** The saved fields that no field of today takes, each as {@code Class.field}, of the classes that were met. */
+    /** Returns the saved fields, as {@code Class.field}, that match no field of the current classes. */
     public List<String> unknownFields() {
         List<String> names = new ArrayList<>();
         for (StoredClass each : stored.classes()) {
@@ -247,11 +248,11 @@ public final class GraphDecoding {
     }
 
     /**
-     * Notes the numbers of all that was made, and of the classes, so that the next encoding builds upon them. If not every class is described as it is
-     * today, notes only that the numbers are taken: the next checkpoint has to be a full one then, since the bytes of equal keys may differ before and
-     * after the change.
+     * Registers the numbers of the decoded objects and classes in a table, so that the next encoding can be
+     * incremental. If a class has changed since it was stored, only reserves the numbers: the next checkpoint must then
+     * be full, because equal keys may have different bytes before and after the change.
      *
-     * @return whether the next encoding may build upon what was read
+     * @return whether the next encoding may be incremental
      */
     public boolean know(ObjectTable table) {
         boolean current = !converted
@@ -281,25 +282,25 @@ public final class GraphDecoding {
     }
 
     /**
-     * Lets the next encodings write the changes of the large objects that the table {@linkplain #know knows}. If
-     * records of the log were read, the next file has to be a full one.
+     * Lets later encodings write only the edits of the large objects that were {@linkplain #know registered}. If
+     * journal records were read, the next checkpoint file must be full.
      */
     public void resumeEdits(ObjectTable table) {
         table.histories().resume(stored);
     }
 
-    /** The object with a number, which is made if nothing that was made refers to it; null if there is none. */
+    /** Returns the object with a number, and creates it if necessary; null if the number is not stored. */
     public @Nullable Object find(long number) {
         return made(number) == null && slots.find(number) >= 0 ? read(number) : made(number);
     }
 
-    /** The object with a number, if it was made; else null. */
+    /** Returns the object with a number if it has been created, otherwise null. */
     public @Nullable Object made(long number) {
         int slot = slots.find(number);
         return slot < 0 || slots.objects[slot] instanceof UnknownObject ? null : slots.objects[slot];
     }
 
-    /** Whether no code of the program has had an object yet, but to ask for its hash or order. */
+    /** Returns whether application code has not yet seen an object, other than in {@code hashCode} or comparisons. */
     boolean isNew(int slot) {
         return underWay.get(slot) && !settled.get(slot) && !owners.get(slot);
     }
@@ -322,7 +323,7 @@ public final class GraphDecoding {
                 != null;
     }
 
-    /** Returns the class by which a value is read: behind a removed field, one that keeps it as it is stored if need be. */
+    /** Returns the class to read a value as. In a removed field, an unreadable value is preserved as stored bytes. */
     StoredClass readAs(StoredClass type, ByteInput in) {
         return lenient && unknown.containsValue(type, in) ? type.opaque() : type;
     }
@@ -387,14 +388,14 @@ public final class GraphDecoding {
         return today;
     }
 
-    /** Says whether what is read next is for a field that is not there any more; returns what was said before. */
+    /** Sets whether the next values belong to a removed field, and returns the previous setting. */
     boolean lenient(boolean now) {
         boolean before = lenient;
         lenient = now;
         return before;
     }
 
-    /** How objects of a class are made; in a field of today only those of classes that are there. */
+    /** Returns the serializer of a stored class. A missing class is accepted only in a removed field. */
     Serializer serializer(StoredClass type) {
         Serializer serializer = type.serializer(types);
         if (serializer instanceof UnknownSerializer && !lenient) {
@@ -403,13 +404,13 @@ public final class GraphDecoding {
         return serializer;
     }
 
-    /** As {@link #object}, for a field; null for what that is to get later. */
+    /** Like {@link #object}, for the value of a field. Returns null if the field is to be assigned later. */
     @Nullable
     Object referred(long number) {
         return withoutEager == depth && eager.isMadeWith(stored.slot(number)) ? null : object(number);
     }
 
-    /** The object with a number, made if need be; it may not have its contents yet. */
+    /** Returns the object with a number, and creates it if necessary. Its contents may not be loaded yet. */
     Object object(long number) {
         int slot = stored.slot(number);
         Object made = slots.objects[slot];
@@ -464,7 +465,7 @@ public final class GraphDecoding {
         return made;
     }
 
-    /** The object itself in the place of a copy of its state, by the key in that. */
+    /** Resolves an embedded copy of a durable object to the live object, using the key stored in the copy. */
     private Object owner(int slot, StoredClass type, Class<?> declared) {
         String name = OwnerSerializer.keyField(declared);
         Object key = null;
@@ -518,12 +519,12 @@ public final class GraphDecoding {
         recovered.forEach(Settling::recovered);
     }
 
-    /** Reads the fields and contents of what was made. */
+    /** Loads the fields and contents of the objects created so far. */
     void drain() {
         order.drain();
     }
 
-    /** The object of a slot is being made, and is about to use its parts if it is eager. */
+    /** Completes the objects that an eager object's constructor is about to use. Does nothing for other objects. */
     void finishPartsOf(int slot) {
         if (slot >= 0 && eager.has(slot)) {
             boolean wasLenient = lenient;
@@ -533,9 +534,9 @@ public final class GraphDecoding {
     }
 
     /**
-     * The constructor of a record has not just kept its components.
+     * Notes that a record's constructor has copied or transformed its components.
      *
-     * @return whether that is news, so that they may not have been whole
+     * @return true if this was not known before, in which case the components may have been incomplete
      */
     boolean foundEager(int slot) {
         if (slot < 0 || eager.parts(slot).isEmpty()) {
@@ -553,14 +554,14 @@ public final class GraphDecoding {
         copies.addAll(components);
     }
 
-    /** As {@link #load}, but leaves null in fields for which an eager object would have to be made. */
+    /** Like {@link #load}, but leaves null in the fields that would require an eager object to be created. */
     void loadWithoutEager(int slot) {
         withoutEager = depth;
         load(slot);
         withoutEager = -1;
     }
 
-    /** Gives an object its other fields, and its contents. */
+    /** Loads the non-final fields and the contents of an object. */
     void load(int slot) {
         StoredClass type = typeOf(slot);
         Object made = Objects.requireNonNull(slots.objects[slot]);
@@ -590,11 +591,11 @@ public final class GraphDecoding {
     }
 
     /**
-     * Fills an object from where it was left.
+     * Continues to fill an object with its contents.
      *
-     * @param from which piece of its contents to go on with; -1 for the record itself
-     * @param at where in the piece
-     * @param count how many elements it has
+     * @param from the index of the chunk to continue with; -1 for the object's own record
+     * @param at the offset in that chunk
+     * @param count the number of elements that were already added
      */
     void fill(int slot, int from, int at, int count) {
         Object made = Objects.requireNonNull(slots.objects[slot]);
@@ -625,7 +626,10 @@ public final class GraphDecoding {
         lenient = false;
     }
 
-    /** As {@link #fill(int, int, int, int)}; false if a hash or a comparator of the program throws, which may miss what comes later. */
+    /**
+     * Like {@link #fill(int, int, int, int)}, but returns false if the application's {@code hashCode} or comparator
+     * throws, because it may depend on objects that are loaded later.
+     */
     boolean tryToFill(int slot, int from, int at, int count) {
         StateReader.Place place = reader.leave();
         int before = depth;
@@ -642,7 +646,7 @@ public final class GraphDecoding {
         }
     }
 
-    /** Empties an object; gives the place where its contents begin. */
+    /** Clears an object, and returns the offset at which its stored contents begin. */
     int empty(int slot) {
         Object made = Objects.requireNonNull(slots.objects[slot]);
         formNow(slot, made).clear(made);
@@ -661,12 +665,12 @@ public final class GraphDecoding {
         return reached;
     }
 
-    /** -1 for what has none. */
+    /** Returns the size of a map or set; -1 for other objects. */
     private static int keys(Object made) {
         return made instanceof Map<?, ?> map ? map.size() : made instanceof Set<?> set ? set.size() : -1;
     }
 
-    /** Takes an empty object as the one with a number, if there is none yet; gives the one that there is. */
+    /** Binds a number to an empty object, unless the number is already bound. Returns the bound object. */
     Object into(long number, Object empty) {
         Object there = slots.objects[stored.slot(number)];
         if (there != null) {
@@ -687,7 +691,7 @@ public final class GraphDecoding {
         return !SaveableSerializer.isInjected(there);
     }
 
-    /** Takes what a final field refers to as the object with a number. */
+    /** Binds a number to the object in a final field, and restores the saved state into that object. */
     void refill(long number, @Nullable Object there) {
         int slot = stored.slot(number);
         StoredClass type = stored.typeOf(slot);
@@ -719,7 +723,7 @@ public final class GraphDecoding {
         }
         Serializer saved = serializer(type);
         if (saved instanceof Former) {
-            return; // Nor what could not be changed when it was written.
+            return; // The earlier version stored this type as immutable, so there is nothing to restore.
         }
         FinalFields.check(
                 there,
@@ -749,7 +753,7 @@ public final class GraphDecoding {
         }
     }
 
-    /** What cannot be changed stays what the constructor made it; but not what it holds. */
+    /** Keeps an immutable object as the constructor created it, but restores the mutable objects that it holds. */
     private void refillFixed(int slot, Object there, Serializer today) {
         StoredClass type = stored.typeOf(slot);
         String name = type.descriptor.name();
@@ -768,7 +772,7 @@ public final class GraphDecoding {
         }
     }
 
-    @SuppressWarnings("unchecked") // They were in a list of this field.
+    @SuppressWarnings("unchecked") // The elements were saved from the list in this field.
     private void replaceElements(int slot, Object there) {
         List<Object> list = (List<Object>) there;
         StateReader.Place place = reader.leave();
@@ -780,7 +784,7 @@ public final class GraphDecoding {
             Collections.copy(list, saved);
         } else {
             differing.add("a list of Arrays.asList");
-            converted = true; // No checkpoint has what it holds.
+            converted = true; // No checkpoint has the current elements.
         }
     }
 }

@@ -12,14 +12,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one checkpoint of a graph into records: a root and all it refers to that is not saved by the {@link ObjectTable}, and what has changed of
- * what is. To be used by the thread that has the graph's lock, once unless it is {@linkplain #restart restarted}. If what it has written does not become safe, the next one has to write all that is
- * {@linkplain #written named} once more.
+ * Encodes one checkpoint of an object graph as records: the reachable objects that the {@link ObjectTable} does not
+ * have as saved, and the saved objects that have changed. The caller holds the graph's lock. An instance is used once,
+ * unless it is {@linkplain #restart restarted}. If the records do not become durable, the next encoding must write all
+ * {@linkplain #written written} objects again.
  *
  * @hidden Internal; not part of the API.
  */
 public final class GraphEncoding {
-    /** The most objects that an encoding has written if it {@link #isReusable}. */
+    /** The maximum number of objects written by an encoding that {@link #isReusable}. */
     public static final int REUSABLE_OBJECTS = 16;
 
     private static final int REUSABLE_BYTES = 1 << 10;
@@ -40,10 +41,10 @@ public final class GraphEncoding {
     /** The object whose encoding has failed. */
     private @Nullable Object refused;
 
-    /** Those of earlier uses, in the order of {@link #keys}. */
+    /** Instances from earlier uses, reused in the order of {@link #keys}. */
     private final List<WrittenKeys> spareKeys = new ArrayList<>(0);
 
-    /** Begins an encoding of what was changed since the one before. */
+    /** Begins an incremental encoding of the changes since the previous one. */
     public GraphEncoding(ObjectTable table, RecordSink sink) {
         this(table, sink, false);
     }
@@ -51,7 +52,7 @@ public final class GraphEncoding {
     /**
      * Begins an encoding.
      *
-     * @param whole whether nothing counts as saved, so that all is written
+     * @param whole true for a full encoding, in which no object counts as saved
      */
     public GraphEncoding(ObjectTable table, RecordSink sink, boolean whole) {
         this.table = table;
@@ -66,10 +67,10 @@ public final class GraphEncoding {
     }
 
     /**
-     * Begins an encoding for the log, which writes collections and arrays by their edits. Call {@link #logged} if it is
-     * committed; the next file then has to write all that it has {@linkplain #written written}, too.
+     * Begins an encoding for the journal, which writes collections and arrays as edits. Call {@link #logged} once it is
+     * committed. The next checkpoint file must also include the objects {@linkplain #written written} here.
      *
-     * @param lock of the graph
+     * @param lock the graph's lock
      */
     public static GraphEncoding forLog(ObjectTable table, RecordSink sink, boolean whole, InstanceLock lock) {
         GraphEncoding encoding = new GraphEncoding(table, sink, whole).withEdits(lock, false);
@@ -77,7 +78,10 @@ public final class GraphEncoding {
         return encoding;
     }
 
-    /** The same for a file, which builds on files alone. Call {@link ObjectTable#fileWritten} if it gets durable. */
+    /**
+     * Begins an encoding for a checkpoint file, which builds on earlier files only. Call
+     * {@link ObjectTable#fileWritten} once the file is durable.
+     */
     public static GraphEncoding forFile(ObjectTable table, RecordSink sink, boolean whole, InstanceLock lock) {
         return new GraphEncoding(table, sink, whole).withEdits(lock, true);
     }
@@ -92,7 +96,10 @@ public final class GraphEncoding {
         return to.bytes().length <= REUSABLE_BYTES && to.queue().size() + spareKeys.size() <= REUSABLE_OBJECTS;
     }
 
-    /** Begins the next encoding {@linkplain #forLog for the log}. The {@link #look} of this one has to be done. */
+    /**
+     * Begins the next encoding {@linkplain #forLog for the journal}. The {@linkplain #look verification} of the
+     * previous one must be complete.
+     */
     public void restart() {
         table.histories().forgetPrevious();
         to.queue().forget();
@@ -106,7 +113,7 @@ public final class GraphEncoding {
         return refused;
     }
 
-    /** Notes that the records are committed to the log, so that later edits there build on them. */
+    /** Notes that the records are committed to the journal, so that later edits there build on them. */
     public void logged() {
         table.classesInLog(output.classesWritten());
         if (edits != null) {
@@ -122,7 +129,7 @@ public final class GraphEncoding {
         forEachNew(each -> table.forget(table.number(each)));
     }
 
-    /** Passes on the written objects that were not saved before. */
+    /** Passes each written object that was not saved before to an action. */
     public void forEachNew(Consumer<Object> action) {
         for (int i = rewritten.nextClearBit(0); i < to.queue().size(); i = rewritten.nextClearBit(i + 1)) {
             action.accept(to.queue().at(i));
@@ -130,10 +137,11 @@ public final class GraphEncoding {
     }
 
     /**
-     * Writes an object and what it refers to, unless it is saved.
+     * Writes an object and the objects reachable from it, unless they are already saved.
      *
      * @return the object's number
-     * @throws StateCaptureException if something cannot be saved; names the path to it. What was given to the sink is worth nothing then
+     * @throws StateCaptureException if a value cannot be saved. The message names the path to the value, and the
+     *     records passed to the sink must be discarded
      */
     public long root(Object root) {
         long known = table.find(root);
@@ -147,10 +155,10 @@ public final class GraphEncoding {
     }
 
     /**
-     * Writes an object again, or its edits, if it is saved. Otherwise nothing: if it belongs to the graph, another
-     * object that has changed refers to it.
+     * Writes a saved object again, or its edits. An unsaved object is skipped: if it belongs to the graph, it is
+     * written through the changed object that refers to it.
      *
-     * @throws StateCaptureException as {@link #root}
+     * @throws StateCaptureException as {@link #root} does
      */
     public void changed(Object object) {
         long known = table.find(object);
@@ -170,8 +178,8 @@ public final class GraphEncoding {
      * Writes some keys of a saved map or set, or some elements of a saved array. Falls back to {@link #changed(Object)}
      * where that is not possible.
      *
-     * @param keys {@linkplain Keys#token tokens} of keys that may be there or not, or the indexes in an array
-     * @throws StateCaptureException as {@link #root}
+     * @param keys {@linkplain Keys#token tokens} of present or removed keys, or array indexes
+     * @throws StateCaptureException as {@link #root} does
      */
     public void changed(Object collection, Collection<?> keys) {
         long known = table.find(collection);
@@ -209,16 +217,16 @@ public final class GraphEncoding {
         return true;
     }
 
-    /** Gives out the last records. */
+    /** Flushes the last records to the sink. */
     public void finish() {
         output.flush();
         table.histories().forgetPrevious();
     }
 
     /**
-     * What is to be compared later with what was written.
+     * Returns the verification that later compares the live objects with the written bytes.
      *
-     * @param objects the records of type {@link RecordSink#OBJECTS}, in their order
+     * @param objects the records of type {@link RecordSink#OBJECTS}, in order
      */
     public SecondLook look(List<byte[]> objects) {
         if (look == null) {
@@ -228,7 +236,7 @@ public final class GraphEncoding {
         return look;
     }
 
-    /** The objects that were written whole or by edits, in order; after a failure also those that were to come. */
+    /** Returns the objects that were written whole or as edits, in order. After a failure, includes the queued ones. */
     public List<Object> written() {
         return to.queue().all();
     }

@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * Makes one full checkpoint of a full one and those that build on it, from the bytes alone: no class is loaded, no object made, and no live object
- * looked at. Of each object the newest record is kept, changes of maps are worked in, and what nothing kept leads to is left out. Numbers stay what
- * they are, so later increments fit the result as well, if they take for unknown what is {@linkplain #forEachLeftOut left out}. For one thread.
+ * Merges a full checkpoint and its increments into one full checkpoint. Works on the bytes alone: it loads no class,
+ * and neither creates nor reads a live object. Not thread-safe.
+ *
+ * <p>The newest record of each object is kept, changes by key are applied to their maps, and unreachable objects are
+ * dropped. Object numbers do not change, so later increments also apply to the result, provided that they treat the
+ * {@linkplain #forEachLeftOut dropped} objects as unsaved.
  *
  * @hidden Internal; not part of the API.
  */
@@ -20,19 +23,19 @@ public final class GraphMerge {
     private final BitSet kept = new BitSet();
 
     /**
-     * Takes a record of the full checkpoint, then those of the others, the oldest first. Keeps the bytes.
+     * Adds a record: first those of the full checkpoint, then the increments, oldest first. The array is not copied.
      *
-     * @throws StateReadException if it is damaged
+     * @throws StateReadException if the record is corrupt
      */
     public void record(int type, byte[] bytes) {
         stored.record(type, bytes);
     }
 
     /**
-     * Finds what an object leads to, and keeps it.
+     * Keeps an object and all objects reachable from it.
      *
      * @param root the number of the object
-     * @throws StateReadException if something is missing or damaged
+     * @throws StateReadException if a record is missing or corrupt
      */
     public void keep(long root) {
         Deque<Integer> open = new ArrayDeque<>();
@@ -86,12 +89,12 @@ public final class GraphMerge {
         return stored.hasEdits();
     }
 
-    /** Whether there is an object with a number, kept or not. */
+    /** Returns whether an object with this number is stored, whether or not it is kept. */
     public boolean has(long number) {
         return stored.slots().find(number) >= 0;
     }
 
-    /** Gives the numbers of what is not kept. */
+    /** Passes the numbers of the dropped objects to a consumer. */
     public void forEachLeftOut(LongConsumer to) {
         int count = stored.slots().count();
         for (int slot = kept.nextClearBit(0); slot < count; slot = kept.nextClearBit(slot + 1)) {
@@ -100,18 +103,18 @@ public final class GraphMerge {
     }
 
     /**
-     * Writes what is kept.
+     * Writes the kept objects.
      *
-     * @throws StateReadException if something is missing or damaged
+     * @throws StateReadException if a record is missing or corrupt
      */
     public void write(RecordSink sink) {
         write(sink, true);
     }
 
     /**
-     * Writes what is kept in a form that readers of format 3 accept. No later edit can build on it.
+     * Writes the kept objects in a form that readers of format 3 accept. No later edit can build on the result.
      *
-     * @throws StateReadException if something is missing or damaged
+     * @throws StateReadException if a record is missing or corrupt
      */
     public void writeWithoutRevisions(RecordSink sink) {
         write(sink, false);

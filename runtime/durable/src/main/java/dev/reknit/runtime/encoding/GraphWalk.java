@@ -7,7 +7,7 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Goes through the objects of a graph, each once, but not into those that have a state of their own. For whoever has the graph's lock. */
+/** Visits each object of a graph once, without entering other durable objects. The caller holds the graph's lock. */
 final class GraphWalk {
     private final ObjectTable table;
     private final Object root;
@@ -29,15 +29,16 @@ final class GraphWalk {
         return ahead.isEmpty();
     }
 
-    /** The object that is read next. */
+    /** Returns the object that {@link #read} visits next. */
     Object next() {
         return ahead.element();
     }
 
     /**
-     * Goes past the next object.
+     * Visits the next object, and queues the objects that it refers to.
      *
-     * @return whether the table's {@linkplain ObjectTable#trial trial} has what it holds; not if that leads nowhere, or cannot be saved
+     * @return whether the table's {@linkplain ObjectTable#trial trial encoding} now holds the object; false if the
+     *     object was skipped as a leaf, or cannot be saved
      */
     boolean read() {
         Object object = ahead.remove();

@@ -8,7 +8,10 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 
-/** What {@link WrittenHash} has to know of a class. To ask one object for several interfaces would take longer than to read its fields. */
+/**
+ * The facts about a class that {@link WrittenHash} needs. They are cached, because checking an object against several
+ * interfaces takes longer than reading its fields.
+ */
 final class HashedClass {
     private static final ClassValue<HashedClass> OF = new ClassValue<>() {
         @Override
@@ -23,7 +26,7 @@ final class HashedClass {
     final boolean isMarked;
     final boolean hasLock;
 
-    /** The fields that are saved of a record; none of other classes, nor of records in closed packages. */
+    /** The saved fields of a record. Empty for other classes, and for records in closed packages. */
     final Field[] components;
 
     private HashedClass(Class<?> type) {
@@ -42,7 +45,7 @@ final class HashedClass {
         return object.getClass() == type;
     }
 
-    /** A codec need not bring back each component. */
+    /** Returns no fields for a record with a codec, since a codec need not restore every component. */
     private static Field[] components(Class<?> type) {
         try {
             if (Codecs.of(type) != null) {

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The serializers of the platform's objects that hold one value or two. */
+/** The serializers of the JDK classes that hold one or two values. */
 final class Holders {
     static final Map<Class<?>, Serializer> ALL = new HashMap<>();
 
@@ -123,7 +123,7 @@ final class Holders {
 
     private Holders() {}
 
-    /** Only a collector makes one. It asks first for what collects that for which the test is true. */
+    /** Only a collector can create this map class. It requests the container for {@code true} first. */
     private static Map<Boolean, @Nullable Object> partition(@Nullable Object forFalse, @Nullable Object forTrue) {
         Iterator<@Nullable Object> values = Arrays.asList(forTrue, forFalse).iterator();
         return Stream.empty()
@@ -145,7 +145,7 @@ final class Holders {
         return Map.entry(key, value);
     }
 
-    /** What gets all it has when it is made. */
+    /** Registers an immutable class, whose instances are complete when they are created. */
     private static <T> void fixed(
             Class<?> type,
             String name,

@@ -4,35 +4,41 @@ import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers of objects that have no place for one, and for each a <i>print</i>: a hash of what it held when it was looked at last. Holds the
- * objects weakly once it was told to {@linkplain #letGo let them go}. Not safe for use by several threads.
+ * Maps objects that have no number field to their number and their <i>fingerprint</i>, a hash of their contents at the
+ * last comparison. Not thread-safe.
  *
- * <p>Objects stand one after the other as they were met, with an index by identity beside them. To make weak references takes time, so it is done
- * when no call waits.
+ * <p>Objects are stored in insertion order, with a separate index by identity hash. They are held strongly until
+ * {@link #letGo} is called: creating weak references takes time, so that is done when no call is waiting.
  */
 final class IdentityTable {
     private static final int FEWEST_BITS = 4;
 
-    /** Takes the bits of a hash to the upper ones, by which the index goes: 2^32 divided by the golden ratio (Knuth, The Art of Computer Programming, 6.4). */
+    /**
+     * Spreads a hash into the upper bits, which select the bucket: 2^32 divided by the golden ratio (Knuth, The Art of
+     * Computer Programming, 6.4).
+     */
     private static final int SPREAD = 0x9E3779B9;
 
     /**
-     * Places by hash, with open addressing: the hash in the upper half, one more than the place in the lower half; 0 where nothing is. By the
-     * upper bits, so that an index of twice the size is filled from its beginning to its end.
+     * An open-addressing index. An entry has the hash in its upper half and the position plus one in its lower half; 0
+     * is an empty bucket. The upper bits select the bucket, so a resize fills the new index sequentially.
      */
     private long[] index = new long[1 << FEWEST_BITS];
 
-    /** What takes a hash to where it belongs in the index. */
+    /** The right shift that turns a hash into a bucket. */
     private int shift = Integer.SIZE - FEWEST_BITS;
 
-    /** Each by a {@link Known} up to where they were let go, after that themselves. As long as the index may become full. */
+    /**
+     * The first {@link #let} entries are {@link Known} references, and the others are the objects themselves. The
+     * length is the capacity of the index.
+     */
     private @Nullable Object[] objects = new @Nullable Object[most(index.length)];
 
     private long[] numbers = new long[objects.length];
     private long[] prints = new long[objects.length];
     private int count;
 
-    /** How many are held weakly. */
+    /** The number of entries that are held weakly. */
     private int let;
 
     private static final class Known extends WeakReference<Object> {
@@ -41,13 +47,13 @@ final class IdentityTable {
         }
     }
 
-    /** The number of an object; 0 if it has none. */
+    /** Returns the number of an object, or 0 if it has none. */
     long find(Object object) {
         int place = count == 0 ? -1 : place(object);
         return place < 0 ? 0 : numbers[place];
     }
 
-    /** The place of an object; -1 if it has none. */
+    /** Returns the position of an object, or -1 if it is absent. */
     int place(Object object) {
         int hash = hash(object);
         for (int at = hash >>> shift; index[at] != 0; at = at + 1 & index.length - 1) {
@@ -66,7 +72,7 @@ final class IdentityTable {
         return there == object || (there instanceof Known known && known.refersTo(object));
     }
 
-    /** Gives an object, which has none, a number. */
+    /** Assigns a number to an object that has none. */
     void put(Object object, long number) {
         if (count == objects.length) {
             makeRoom();
@@ -90,24 +96,24 @@ final class IdentityTable {
         return System.identityHashCode(object) * SPREAD;
     }
 
-    /** How many there may be in an index. */
+    /** Returns the maximum number of entries for an index of a given length. */
     private static int most(int length) {
         return length / 4 * 3;
     }
 
-    /** How many places there are; some may be of objects that were collected. */
+    /** Returns the number of positions, including those of collected objects. */
     int places() {
         return count;
     }
 
-    /** The object at a place; null if it was collected. */
+    /** Returns the object at a position, or null if it was collected. */
     @Nullable
     Object at(int place) {
         Object there = objects[place];
         return there instanceof Known known ? known.get() : there;
     }
 
-    /** The print of the object at a place; 0 if there is none. */
+    /** Returns the fingerprint of the object at a position, or 0 if it has none. */
     long print(int place) {
         return prints[place];
     }
@@ -116,15 +122,15 @@ final class IdentityTable {
         prints[place] = now;
     }
 
-    /** Whether the object at a place has not been collected. */
+    /** Returns whether the object at a position has not been collected. */
     private boolean isThere(int place) {
         return !(objects[place] instanceof Known known) || !known.refersTo(null);
     }
 
     /**
-     * Forgets what was collected, and makes room for at least half as many more.
+     * Removes the collected objects, and grows the table to hold at least 50% more entries than remain.
      *
-     * @throws OutOfMemoryError all is as it was
+     * @throws OutOfMemoryError if the arrays cannot be allocated; the table is then unchanged
      */
     private void makeRoom() {
         int[] placesAfter = new int[count];
@@ -164,9 +170,9 @@ final class IdentityTable {
     }
 
     /**
-     * Holds some more weakly from now on.
+     * Replaces up to the given number of strong references with weak ones.
      *
-     * @return whether there are others
+     * @return whether strong references remain
      */
     boolean letGo(int most) {
         int end = (int) Math.min(count, (long) let + most);

@@ -14,15 +14,16 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
 /**
- * The serializers of the platform's collections that cannot be changed, or not in size: they get their contents when they are made.
+ * The serializers of the JDK's immutable and fixed-size collections, which receive their contents when they are
+ * created.
  */
 final class ImmutableCollectionSerializers extends Serializer {
-    /** The one whose elements can be replaced. */
+    /** The stored name of the only such collection whose elements can be replaced. */
     static final String AS_LIST = "java.util.Arrays.asList";
 
     static final Map<Class<?>, Serializer> ALL = new HashMap<>();
 
-    /** For what was written before {@link Views} were. */
+    /** The serializers for data that was written before {@link Views} existed. */
     static final List<Serializer> FORMER = new ArrayList<>();
 
     private static final Map<String, Serializer> BY_NAME = new HashMap<>();
@@ -63,7 +64,7 @@ final class ImmutableCollectionSerializers extends Serializer {
         return new Shape(name, List.of(), List.of());
     }
 
-    /** What shows another collection was written with a copy of its contents once. */
+    /** Registers the legacy encoding of an unmodifiable view, which stored a copy of the contents. */
     private static void former(String name, Contents contents, Function<StateReader, Object> make) {
         Serializer serializer =
                 new ImmutableCollectionSerializers(Collection.class, "java.util.Collections." + name, contents, make);
@@ -71,12 +72,12 @@ final class ImmutableCollectionSerializers extends Serializer {
         FORMER.add(serializer);
     }
 
-    /** Whether objects with a name in the store get their contents when they are made. */
+    /** Returns whether a stored class name is that of one of these collections. */
     static boolean isNamed(String name) {
         return BY_NAME.containsKey(name);
     }
 
-    /** Whether they keep these for ever. */
+    /** Returns whether a stored class name is that of a collection whose elements cannot be replaced. */
     static boolean isFixed(String name) {
         return isNamed(name) && !name.equals(AS_LIST);
     }
@@ -133,12 +134,12 @@ final class ImmutableCollectionSerializers extends Serializer {
         }
     }
 
-    /** Some lists that cannot be changed may have null in them: those that streams give. */
+    /** The immutable lists of {@code Stream.toList} may contain null, unlike those of {@code List.of}. */
     private static List<Object> list(List<Object> all) {
         return all.contains(null) ? all.stream().toList() : List.copyOf(all);
     }
 
-    @SuppressWarnings("NullAway") // What is read back had null only where it may be.
+    @SuppressWarnings("NullAway") // The saved collection contained null only if its class allows that.
     static List<Object> takeAll(StateReader from) {
         List<Object> all = new ArrayList<>();
         while (!from.atEnd()) {

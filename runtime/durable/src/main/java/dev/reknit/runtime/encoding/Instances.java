@@ -32,7 +32,9 @@ final class Instances {
 
     private Instances() {}
 
-    /** Returns a constructor that allocates an object of a class, and runs only the given constructor of a superclass. */
+    /**
+     * Returns a constructor that allocates an object of a class, and runs only the given constructor of a superclass.
+     */
     static Constructor<?> allocator(Class<?> type, Constructor<?> inherited) {
         try {
             // By reflection, because the compiler's warning about this class cannot be suppressed.
@@ -70,7 +72,10 @@ final class Instances {
         return fields;
     }
 
-    /** Gives an object the fields of another of its class. References to the source become references to the target. */
+    /**
+     * Copies all fields of an object to another of the same class. References to the source become references to the
+     * target.
+     */
     static void copy(Object source, Object target) {
         for (Field each : FIELDS.get(target.getClass())) {
             Object value = get(each, source);

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Works the changes by key into the contents of a stored map or set. Keys are the same if their bytes are. */
+/** Applies changes by key to the contents of a stored map or set. Two keys are equal if their bytes are equal. */
 final class KeyFold {
     private final StoredGraph stored;
 
@@ -14,7 +14,7 @@ final class KeyFold {
         this.stored = stored;
     }
 
-    /** Writes the fields, the unchanged contents, and then those that were put. */
+    /** Writes the fields, then the unchanged entries, then the entries that were put. */
     void write(int slot, StateWriter to) {
         ByteInput in = stored.input(slot);
         List<Piece> pieces = stored.pieces(slot);
@@ -42,7 +42,7 @@ final class KeyFold {
         }
     }
 
-    /** The last change for a key: whether it is there, and if so, the key and value. */
+    /** The last change of a key: whether the key is present, and if so, the bytes of the key and value. */
     private record Change(boolean there, byte[] bytes, int from, int to) {}
 
     private Map<ByteBuffer, Change> changes(List<Piece> pieces, boolean entries) {

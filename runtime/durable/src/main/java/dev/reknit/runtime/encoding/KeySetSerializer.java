@@ -7,8 +7,9 @@ import java.util.concurrent.ConcurrentHashMap.KeySetView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The serializers of {@link ConcurrentHashMap#newKeySet}, of the keys of any other concurrent map, which are of the same
- * class, and of {@link TrackedKeySet}. They have the same fields, so a final field that holds one is filled from either.
+ * The serializers of {@link TrackedKeySet} and of the key set view of a concurrent map, which is also the class of
+ * {@link ConcurrentHashMap#newKeySet}. Both store the same fields, so a final field of either class can be restored
+ * from the other.
  */
 final class KeySetSerializer extends Serializer {
 
@@ -43,7 +44,7 @@ final class KeySetSerializer extends Serializer {
             }
             return set;
         }
-        // What a key set does to a map that logs its changes passes the log by, so a map of its own is none of these.
+        // Writes through a key set bypass the undo log of a tracked map, so a set's own map must be a plain one.
         Object map = own ? from.takeInto(new ConcurrentHashMap<>()) : from.takeReference();
         if (!(map instanceof ConcurrentHashMap<?, ?>)) {
             throw from.damaged("a key set whose owner is not a concurrent map");
@@ -51,7 +52,7 @@ final class KeySetSerializer extends Serializer {
         return keys((ConcurrentHashMap<?, ?>) map, value);
     }
 
-    @SuppressWarnings("unchecked") // It was the map's before.
+    @SuppressWarnings("unchecked") // The value was the mapped value of this map's key set.
     private static <K, V> Object keys(ConcurrentHashMap<K, V> map, @Nullable Object value) {
         return value == null ? map.keySet() : map.keySet((V) value);
     }

@@ -76,7 +76,7 @@ public final class Keys {
 
     private Keys() {}
 
-    /** Stands for a key whose equals may have other bytes. */
+    /** Wraps a key for comparison by identity, because equal keys of its class may have different bytes. */
     private record Identity(@Nullable Object key) {
         @Override
         public boolean equals(@Nullable Object other) {
@@ -101,7 +101,10 @@ public final class Keys {
                 || collection.getClass().isArray();
     }
 
-    /** Returns an object for a set of changed keys: it equals that of another key only if the bytes are the same. */
+    /**
+     * Returns the element that represents a key in a set of changed keys. Two tokens are equal only if their keys have
+     * the same bytes.
+     */
     public static @Nullable Object token(@Nullable Object key) {
         return key instanceof Identity || areEqualByBytes(key, false) ? key : new Identity(key);
     }
@@ -110,7 +113,7 @@ public final class Keys {
         return token instanceof Identity identity ? identity.key : token;
     }
 
-    /** Returns whether a collection takes another key for this one exactly if their bytes are the same. */
+    /** Returns whether a collection treats another key as equal to this one exactly if their bytes are equal. */
     static boolean isFoundByBytes(Object collection, @Nullable Object key) {
         if (collection instanceof TreeMap<?, ?> map) {
             return map.comparator() == null && areEqualByBytes(key, true);
@@ -125,9 +128,9 @@ public final class Keys {
     }
 
     /**
-     * Returns whether a key equals another exactly if their bytes are the same.
+     * Returns whether a key equals another exactly if their bytes are equal.
      *
-     * @param sorted whether its order, not {@code equals}, says what is the same key
+     * @param sorted whether equality is defined by the natural order instead of {@code equals}
      */
     private static boolean areEqualByBytes(@Nullable Object key, boolean sorted) {
         if (key == null || key instanceof String || key instanceof Enum) {
@@ -137,12 +140,18 @@ public final class Keys {
         return VALUES.contains(type) || (!sorted && isEqualByBytes(type));
     }
 
-    /** {@code BigDecimal} is not by its order: 1.0 and 1.00 are the same there. */
+    /**
+     * For equality by {@code equals}. That includes {@code BigDecimal}, whose natural order treats 1.0 and 1.00 as
+     * equal.
+     */
     private static boolean isEqualByBytes(Class<?> type) {
         return VALUES.contains(type) || type == BigDecimal.class || (type.isRecord() && RECORDS.get(type));
     }
 
-    /** Whether a record has the {@code equals} that the compiler gives it: final, which nobody writes in a class that is final anyway. */
+    /**
+     * Returns whether a record has the compiler-generated {@code equals}. That method is final, a modifier that is
+     * redundant in a record and so is not written by hand.
+     */
     private static boolean hasOwnEquals(Class<?> type) {
         try {
             Method equals = type.getMethod("equals", Object.class);

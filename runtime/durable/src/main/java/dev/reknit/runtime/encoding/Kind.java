@@ -1,25 +1,25 @@
 package dev.reknit.runtime.encoding;
 
-/** What sort of thing a class's objects are in the bytes. The ordinal is written. */
+/** How the objects of a class are encoded. The ordinal is part of the stored format. */
 enum Kind {
-    /** An object of a woven class: fields, level by level. */
+    /** An instance of a woven class: the fields of each class in its hierarchy. */
     OBJECT(false),
-    /** A record that refers to things that have numbers, or may. */
+    /** A record that may refer to numbered objects. */
     RECORD(false),
-    /** An array, or a mutable object of the platform: fields, then contents. */
+    /** An array or a mutable JDK object: its fields, then its contents. */
     BUILT_IN(false),
-    /** A value with fields: a record of values, or one of the platform's. */
+    /** A value with fields: a record of values, or a JDK value type. */
     VALUE(true),
-    /** An enum constant: its place in the list of names. */
+    /** An enum constant: its index in the stored list of names. */
     ENUM(true),
-    /** A value that a {@link StateCodec} takes apart: how many parts, then the parts. */
+    /** A value encoded by a {@link StateCodec}: the number of components, then the components. */
     CODEC(true),
-    /** An object that is there already, by a name: one that has a state of its own, or a constant of its class. */
+    /** A reference by name to an existing object: another durable object, or a constant of its class. */
     NAMED(true);
 
     static final Kind[] ALL = values();
 
-    /** Whether it stands where it is referred to. Others have a number and a record of their own. */
+    /** Whether the value is written in place of the reference. Other objects have a number and their own record. */
     final boolean inline;
 
     Kind(boolean inline) {

@@ -4,8 +4,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Classes that came when the durable class, of whose objects' state theirs are a part, had been woven: the agent sees one class after the other, and the
- * list that a durable class has of those it may be made of ends with its weaving. Safe for use by several threads.
+ * Admits state classes that were woven after their durable class. The agent weaves one class at a time, so the
+ * allowlist of a durable class lacks the classes that are loaded later. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -14,24 +14,24 @@ public final class LaterClasses {
 
     private LaterClasses() {}
 
-    /** Who knows about class files. */
+    /** Decides from class files which classes are allowed. */
     public interface Judge {
         /**
-         * Whether an object of a class may be made from what a store has. The class is not loaded to find out.
+         * Returns whether recovery may instantiate a class. Does not load the class.
          *
-         * @param loader the durable class's
-         * @param name the binary name, as the store has it
-         * @param allowed the binary names of the classes of which objects may be made in any case
+         * @param loader the loader of the durable class
+         * @param name the binary name, as stored
+         * @param allowed the binary names of the classes that are already allowed
          */
         boolean mayBeMade(ClassLoader loader, String name, Set<String> allowed);
     }
 
-    /** Has somebody asked about classes that are on no list; called by the agent. */
+    /** Installs the judge of classes that are on no allowlist. Called by the agent. */
     public static void ask(Judge whom) {
         judge = whom;
     }
 
-    /** A class on no list, loaded; null if it is not there, or there is nobody who says that its objects may be made. */
+    /** Loads a class that is on no allowlist. Returns null if the class is missing, or no judge allows it. */
     static @Nullable Class<?> find(@Nullable ClassLoader loader, String name, Set<String> allowed) {
         Judge whom = judge;
         if (whom == null || loader == null || !whom.mayBeMade(loader, name, allowed)) {

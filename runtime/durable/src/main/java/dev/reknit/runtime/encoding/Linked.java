@@ -15,8 +15,9 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 
 /**
- * The serializers of the linked map and set. Since Java 21 these have methods whose types older versions do not have, and so a second tracked twin, which
- * only such a Java can load. What is read is made as the newest twin that there is, since code of either sort can use it.
+ * The serializers of {@code LinkedHashMap} and {@code LinkedHashSet}. Since Java 21 they have methods whose types do
+ * not exist in older versions, so each has a second tracked subclass that only Java 21 and later can load. Recovery
+ * creates the newest available subclass, which works with code compiled for either version.
  */
 final class Linked {
     static final Map<Class<?>, Serializer> ALL = new HashMap<>();
@@ -56,7 +57,7 @@ final class Linked {
         ALL.put(serializer.type(), serializer);
     }
 
-    /** The constructor of the newest twin. */
+    /** Returns the constructor of the newest tracked subclass that this JVM can load. */
     private static MethodHandle newest(Class<?> tracked, Class<?>... parameters) {
         try {
             Class<?> newest = Runtime.version().feature() < JAVA_WITH_SEQUENCED
@@ -78,12 +79,12 @@ final class Linked {
         }
     }
 
-    /** Whether a map is in the order of access, which the platform's does not say. */
+    /** Returns whether a map is access-ordered, which {@code LinkedHashMap} does not expose. */
     private static boolean isByAccess(Map<?, ?> map) {
         if (map instanceof TrackedLinkedHashMap<?, ?> tracked) {
             return tracked.byAccess;
         }
-        // A copy is in the same order, and moves what it is asked for to the end.
+        // A clone has the same ordering mode: if it is access-ordered, a lookup moves the key to the end.
         @SuppressWarnings("unchecked")
         LinkedHashMap<Object, Object> copy = (LinkedHashMap<Object, Object>) ((LinkedHashMap<?, ?>) map).clone();
         copy.clear();

@@ -6,12 +6,17 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Says when the objects that a {@link GraphDecoding} has made get their fields and contents: in the order in which they were made, so that deep structures
- * need no deep stack. One that refers to an {@linkplain EagerObjects eager object} is postponed until all others have theirs. It gets its other fields
- * before, since it may be a key itself. For one thread.
+ * Schedules the loading of fields and contents for a {@link GraphDecoding}. Objects are loaded in order of creation, so
+ * that deep structures need no deep stack. Not thread-safe.
+ *
+ * <p>An object that refers to an {@linkplain EagerObjects eager object} is postponed until all others are loaded. Its
+ * remaining fields are loaded earlier, since it may itself be a key.
  */
 final class LoadOrder {
-    /** How many eager objects are made within each other with whole parts; for further ones, woven objects have only what needs no other. */
+    /**
+     * The nesting depth up to which eager objects receive completely loaded arguments. Beyond it, woven objects among
+     * the arguments lack the fields that need another eager object.
+     */
     private static final int MOST_NESTED = 8;
 
     private final GraphDecoding graph;
@@ -22,18 +27,18 @@ final class LoadOrder {
     private final BitSet postponed = new BitSet();
     private final Made postponedInOrder = new Made();
 
-    /** What was looked at as a part of an eager object. */
+    /** The slots that were visited as reachable from an eager object. */
     private final BitSet reached = new BitSet();
 
     private final BitSet prepared = new BitSet();
 
-    /** How many eager objects are being made. */
+    /** The number of eager objects under construction. */
     private int nested;
 
     /**
-     * Creates an empty one.
+     * Creates an empty schedule.
      *
-     * @param underWay has the slots of the objects that are made or being made
+     * @param underWay the slots of the objects that are created or under construction
      */
     LoadOrder(GraphDecoding graph, StoredGraph stored, EagerObjects eager, BitSet underWay) {
         this.graph = graph;
@@ -51,12 +56,12 @@ final class LoadOrder {
         nested = 0;
     }
 
-    /** An object was made. */
+    /** Queues a newly created object for loading. */
     void add(int slot) {
         queue.add(slot);
     }
 
-    /** Loads all that was made; while an eager object is being made, not what needs another. */
+    /** Loads all queued objects. While an eager object is under construction, skips those that need another one. */
     void drain() {
         boolean before = graph.late().now(false);
         while (!queue.isEmpty() || (nested == 0 && !postponedInOrder.isEmpty())) {
@@ -88,7 +93,7 @@ final class LoadOrder {
         }
     }
 
-    /** Makes the parts of an eager object whole, as far as they do not need that. */
+    /** Loads the objects reachable from an eager object, except those that depend on an object under construction. */
     void finishPartsOf(int slot) {
         nested++;
         loadAndFill();
@@ -113,7 +118,7 @@ final class LoadOrder {
         nested--;
     }
 
-    /** Records in lists in records may go on for ever. Those within are made first, so that each finds its parts there. */
+    /** Creates the innermost records first, since records and lists can nest deeper than the stack allows. */
     private void makeDeepestFirst(List<Integer> parts) {
         Deque<Integer> open = new ArrayDeque<>(parts);
         for (Integer next = open.poll(); next != null; next = open.poll()) {

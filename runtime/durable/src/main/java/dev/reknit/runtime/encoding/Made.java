@@ -2,7 +2,7 @@ package dev.reknit.runtime.encoding;
 
 import java.util.Arrays;
 
-/** The slots of objects that were made and whose fields and contents are still to be read, first come, first served. */
+/** A FIFO queue of the slots whose objects are created, but whose fields and contents are not yet loaded. */
 final class Made {
     private int[] slots = new int[8];
     private int first;

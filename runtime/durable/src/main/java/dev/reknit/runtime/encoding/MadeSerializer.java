@@ -4,9 +4,9 @@ import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Tracked;
 
 /**
- * The serializer of a subclass that a container made of a woven class. An object of it that is durable is written as one of the woven class, and filled as
- * one; what the container put there besides is no state. Another would not be made again as what it was, and may only stand for the object that has
- * the state, so it is refused.
+ * The serializer of a subclass that a container generated from a woven class. A durable instance is written and
+ * restored as the woven class, without the container's fields. Any other instance is rejected: it could not be
+ * recreated, and may be only a proxy for the object that has the state.
  */
 final class MadeSerializer extends Serializer {
     private final Serializer woven;
@@ -21,7 +21,7 @@ final class MadeSerializer extends Serializer {
                         + ": refer to an object of that class, or mark the field @Ephemeral");
     }
 
-    /** The serializer of an object that is there, to be filled. */
+    /** Returns the serializer that restores state into an existing object. */
     static Serializer ofThere(Object there) {
         Serializer serializer = Serializers.of(there.getClass());
         return serializer instanceof MadeSerializer made && isDurable(there) ? made.woven : serializer;

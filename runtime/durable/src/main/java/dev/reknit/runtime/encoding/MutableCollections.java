@@ -133,7 +133,7 @@ final class MutableCollections {
                         true));
     }
 
-    @SuppressWarnings("unchecked") // It compared what is in the collection.
+    @SuppressWarnings("unchecked") // The comparator was saved with the elements that it compares.
     private static @Nullable Comparator<Object> comparator(StateReader from) {
         return (@Nullable Comparator<Object>) from.takeReference();
     }

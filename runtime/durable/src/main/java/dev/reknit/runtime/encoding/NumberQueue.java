@@ -2,9 +2,9 @@ package dev.reknit.runtime.encoding;
 
 import java.util.Arrays;
 
-/** Numbers, first come, first served. Mostly each is one more than that before it, so they are kept as runs. */
+/** A FIFO queue of numbers. They are mostly consecutive, so they are stored as runs. */
 final class NumberQueue {
-    /** For each run its next number, and the one behind its last. */
+    /** For each run, its next number and its exclusive end. */
     private long[] runs = new long[2];
 
     private int first;
@@ -22,12 +22,12 @@ final class NumberQueue {
         runs[end++] = number + 1;
     }
 
-    /** The first; there has to be one. */
+    /** Returns the first number. The queue must not be empty. */
     long peek() {
         return runs[first];
     }
 
-    /** Takes the first away. */
+    /** Removes the first number. */
     void drop() {
         if (++runs[first] == runs[first + 1]) {
             first += 2;

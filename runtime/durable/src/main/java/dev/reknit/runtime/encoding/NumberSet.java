@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A set of numbers that are 1 or more: a bit for each, in pages that are there where one of theirs is. Not safe for use by several threads. */
+/** A set of positive numbers, stored as a bitmap whose pages are allocated on demand. Not thread-safe. */
 final class NumberSet {
     private static final int PAGE_BITS = 10;
     private static final int LONGS = 1 << PAGE_BITS - 6;
@@ -39,7 +39,7 @@ final class NumberSet {
         }
     }
 
-    /** Gives each, in their order. */
+    /** Passes each number to a consumer, in ascending order. */
     void forEach(LongConsumer to) {
         for (int at = 0; at < pages.length; at++) {
             long[] page = pages[at];

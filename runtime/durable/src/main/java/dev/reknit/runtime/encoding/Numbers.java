@@ -1,14 +1,14 @@
 package dev.reknit.runtime.encoding;
 
-/** Gives mutable objects their numbers, by identity. */
+/** Assigns numbers to mutable objects, by identity. */
 abstract class Numbers {
-    /** The number of an object; 0 if it has none yet. */
+    /** Returns the number of an object, or 0 if it has none yet. */
     abstract long find(Object object);
 
-    /** Gives an object, which has none, the next number. */
+    /** Assigns the next number to an object that has none. */
     abstract long add(Object object);
 
-    /** The number of an object; if it had none, the negative of the one that it has now. */
+    /** Returns the number of an object. If it had none, assigns one and returns it negated. */
     long findOrAdd(Object object) {
         long number = find(object);
         return number != 0 ? number : -add(object);

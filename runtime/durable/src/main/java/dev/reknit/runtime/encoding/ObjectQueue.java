@@ -7,14 +7,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects that were referred to and are to be written, first come, first served. They are kept in pages: one array for millions would be copied as it
- * grows, and be old for the collector from its birth, which then has work with each reference that is put into it.
+ * A FIFO queue of the objects that remain to be written. It is paged: a single array for millions of objects would be
+ * copied as it grows, and would be allocated in the old generation, where each stored reference costs the collector
+ * work.
  */
 final class ObjectQueue {
     private static final int PAGE_BITS = 12;
     private static final int PAGE = 1 << PAGE_BITS;
 
-    /** The first page begins so small, and is doubled. */
+    /** The initial size of the first page, which grows by doubling. */
     private static final int FEWEST = 4;
 
     private final NumberQueue numbers = new NumberQueue();
@@ -23,12 +24,12 @@ final class ObjectQueue {
     private int first;
     private int end;
 
-    /** Whether what was taken stays, for {@link #all}. */
+    /** Whether removed objects are retained for {@link #all}. */
     private boolean keeps;
 
     private @Nullable List<Object> all;
 
-    /** Has what is taken stay. */
+    /** Retains removed objects from now on. */
     void keep() {
         keeps = true;
     }
@@ -61,7 +62,7 @@ final class ObjectQueue {
         return first == end;
     }
 
-    /** The number of what {@link #take} gives next. */
+    /** Returns the number of the object that {@link #take} returns next. */
     long number() {
         return numbers.peek();
     }
@@ -81,7 +82,10 @@ final class ObjectQueue {
         return taken;
     }
 
-    /** All that were ever in it, in their order; those that were taken only if it keeps them. */
+    /**
+     * Returns a view of the queued objects, in order. It includes removed objects if they are {@linkplain #keep
+     * retained}.
+     */
     List<Object> all() {
         if (all == null) {
             all = new AbstractList<>() {
@@ -99,14 +103,14 @@ final class ObjectQueue {
         return all;
     }
 
-    /** Takes all. */
+    /** Removes all objects. */
     void clear() {
         while (!isEmpty()) {
             Object unused = take();
         }
     }
 
-    /** Forgets the objects that were kept; all have been taken. */
+    /** Releases the retained objects. The queue must be empty. */
     void forget() {
         while (end > 0) {
             end--;

@@ -20,14 +20,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known about the objects of one graph from one checkpoint to the next: the number of each, which ones are saved, and the numbers of
- * their classes. An object keeps its number for ever, and no other gets it.
+ * Tracks the objects of one graph between checkpoints: the number of each object, which objects are saved, and the
+ * numbers of their classes. An object's number never changes and is never reused.
  *
- * <p>An object that {@linkplain Marked bears a mark} has its number there, and is watched from the moment on when it got it: this is its {@link Keeper}. All
- * others are in a table by identity, and have to be {@linkplain #compare compared} to know whether they were changed: arrays, most mutable
- * objects of the platform, and those that code may write which is not woven.
+ * <p>A {@link Marked} object stores its number in its mark, and from then on reports its writes to this table's
+ * {@link Keeper}. All other objects are in an identity table, and must be {@linkplain #compare compared} to detect a
+ * change: arrays, most mutable JDK objects, and objects that unwoven code may write.
  *
- * <p>For whoever has the graph's lock; only the keeper is told by any thread.
+ * <p>The caller holds the graph's lock. Only the keeper may be notified from any thread.
  *
  * @hidden Internal; not part of the API.
  */
@@ -35,7 +35,7 @@ public final class ObjectTable extends Numbers {
     private static final int FEW = 64;
     private static final int LITTLE = 1 << 13;
 
-    /** In place of the fingerprint of an array of which single elements were written since. */
+    /** Replaces the fingerprint of an array whose elements were written individually since the last comparison. */
     private static final long OUTDATED = -1;
 
     private final Marks marks;
@@ -44,13 +44,13 @@ public final class ObjectTable extends Numbers {
     private final TrialEncoding trial = new TrialEncoding(this);
     private final EditHistories histories = new EditHistories(this);
 
-    /** The numbers of what is saved, or about to be. */
+    /** The numbers of the objects that are saved, or are being saved. */
     private NumberSet saved = new NumberSet();
 
-    /** The numbers of what was saved before and is referred to by what was written since they were gathered anew. */
+    /** The numbers of the already saved objects that were referred to since {@link #forgetReferred}. */
     private NumberSet referred = new NumberSet();
 
-    /** Of the woven objects among the saved ones, for an {@link Audit}. */
+    /** The fingerprints of the saved woven objects, for an {@link Audit}. */
     private Prints prints = new Prints();
 
     private boolean gathers;
@@ -58,16 +58,16 @@ public final class ObjectTable extends Numbers {
     /** How many classes every reader of the next commit knows. */
     private int classesInLog;
 
-    /** How many bytes the objects took that were compared last, and since. */
+    /** The encoded size of the objects compared since the start of the last full comparison, in bytes. */
     private long compared;
 
-    /** Whether an object that bears a mark is among the others. */
+    /** Whether {@link #others} contains a {@link Marked} object. */
     private boolean shared;
 
     /** The newly numbered objects that other graphs may still have. */
     private List<Marked> foreign = new ArrayList<>(0);
 
-    /** The class of the object that was looked at last and tells of all. */
+    /** Caches the last class for which {@link #isTold} returned true. */
     private @Nullable Class<?> told;
 
     private long next = 1;
@@ -75,33 +75,36 @@ public final class ObjectTable extends Numbers {
     /** Null until the first journaled call. */
     private @Nullable WrittenHash writtenHash;
 
-    /** Whether it only reads a graph that another keeps, and leaves the marks alone. */
+    /** Whether this table only reads a graph that another table owns, and so must not change the marks. */
     private boolean looksOn;
 
-    /** Is told of what is written outside of scopes, as a {@link Keeper} is, by whichever thread writes it: must not wait. */
+    /** Receives the writes made outside of scopes. It is called by the writing thread, and must not block. */
     public interface Listener {
-        /** An object was written, for the first time since it was watched. */
+        /** Called for the first write to an object since the object was last saved or watched. */
         void written(Object object);
 
-        /** What a collection has for a key was changed; whether it is noted. If not, it is told as a whole. */
+        /**
+         * Called when a collection's entry for a key has changed. If it returns false, the whole collection is
+         * reported.
+         */
         default boolean written(Object collection, @Nullable Object key) {
             return false;
         }
 
         /**
-         * Code outside of scopes has taken a part out of the graph that cannot tell when it is changed.
+         * Called when code outside of scopes has obtained an object that cannot report its own changes.
          *
-         * @param part an array, a date or the like; or what may have given out all of that kind which it holds
+         * @param part an array, a date or similar; or a holder that may have exposed all such objects in it
          */
         default void handedOut(Object part) {}
 
         /** As {@link Keeper#reordered}. Called with the lock of the graph held. */
         default void reordered(Object table) {}
 
-        /** A call on another object has taken back what it had written, and is over; may wait. */
+        /** Called after a call on another object has ended and rolled back its writes. May block. */
         default void takenBackByAnother() {}
 
-        /** An object was written that other graphs may have, too. This one may have given it away. */
+        /** Called when an object was written that other graphs may also contain. It may have left this graph. */
         default void sharedWritten(Object part) {
             written(part);
         }
@@ -122,17 +125,17 @@ public final class ObjectTable extends Numbers {
         }
     }
 
-    /** Creates an empty one whose keeper tells nobody. */
+    /** Creates an empty table without a listener. */
     public ObjectTable() {
         this(any -> {});
     }
 
-    /** Creates an empty one. */
+    /** Creates an empty table that reports writes to a listener. */
     public ObjectTable(Listener listener) {
         marks = new Marks(listener);
     }
 
-    /** An empty one that marks nothing. */
+    /** Creates an empty table that does not mark objects, to read a graph that another table owns. */
     public static ObjectTable lookingOn() {
         ObjectTable table = new ObjectTable();
         table.looksOn = true;
@@ -140,12 +143,12 @@ public final class ObjectTable extends Numbers {
         return table;
     }
 
-    /** Says of which classes objects may come back: of no others are they to be written. */
+    /** Restricts encoding to the classes that recovery may instantiate. */
     public void allow(StateTypes readable) {
         classes.allow(readable);
     }
 
-    /** What takes the values that calls write into the graph. */
+    /** Returns the hash of the values that journaled calls write into the graph. */
     public WrittenHash writtenHash() {
         if (writtenHash == null) {
             writtenHash = new WrittenHash(this);
@@ -232,7 +235,7 @@ public final class ObjectTable extends Numbers {
         }
     }
 
-    /** Who is told of what is written to the objects of a keeper; null if that is not one of this class. */
+    /** Returns the listener behind a keeper, or null if the keeper does not belong to an {@code ObjectTable}. */
     public static @Nullable Listener listener(Keeper keeper) {
         return keeper instanceof Marks marks ? marks.listener : null;
     }
@@ -247,12 +250,15 @@ public final class ObjectTable extends Numbers {
         return taken;
     }
 
-    /** Returns whether {@link #takeForeign} has any. */
+    /** Returns whether {@link #takeForeign} would return any objects. */
     public boolean hasForeign() {
         return !foreign.isEmpty();
     }
 
-    /** Whether a part can still be reached. Goes through the whole graph, but not into objects that have a state of their own. */
+    /**
+     * Returns whether an object is reachable from the root. May walk the whole graph, but not into other durable
+     * objects.
+     */
     public boolean reaches(Object root, Object part) {
         GraphWalk walk = new GraphWalk(this, root);
         while (!walk.isDone() && walk.next() != part) {
@@ -262,11 +268,12 @@ public final class ObjectTable extends Numbers {
     }
 
     /**
-     * Searches the graph for saved parts, and takes over those that it reaches. If one is missing, the search has seen
-     * the whole graph, and all unreachable objects count as unsaved from now on: they may still refer to that part.
+     * Searches the graph for saved objects, and takes over those that are reachable. If one is not found, the whole
+     * graph has been walked, and all unreachable objects count as unsaved from now on, because they may still refer to
+     * it.
      *
-     * @param parts by identity; the reached ones are removed
-     * @param reached takes those; also all others if an object cannot be read
+     * @param parts the objects to find, as an identity set; the reachable ones are removed
+     * @param reached receives the reachable ones; also the others if an object cannot be read
      */
     public void search(Object root, Set<Object> parts, Consumer<Object> reached) {
         GraphWalk walk = new GraphWalk(this, root);
@@ -292,7 +299,10 @@ public final class ObjectTable extends Numbers {
         }
     }
 
-    /** Has the other graphs that may have a part notified of changes to the arrays, dates and the like in it. */
+    /**
+     * Arranges that the other graphs sharing an object are notified of changes to the arrays, dates and similar objects
+     * in it.
+     */
     public void shareUnmarkedIn(Marked part) {
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
         Deque<Object> ahead = new ArrayDeque<>(List.of(part));
@@ -306,7 +316,7 @@ public final class ObjectTable extends Numbers {
         }
     }
 
-    /** Whose marks the objects bear. */
+    /** Returns the keeper that this table's marks refer to. */
     public Keeper keeper() {
         return marks;
     }
@@ -315,7 +325,7 @@ public final class ObjectTable extends Numbers {
         return classes;
     }
 
-    /** The number of an object, saved or not; 0 if it has none. */
+    /** Returns the number of an object, saved or not; 0 if it has none. */
     long number(Object object) {
         if (object instanceof Marked marked) {
             long number = marks.number(marked);
@@ -348,7 +358,7 @@ public final class ObjectTable extends Numbers {
             return number;
         }
         if (!looksOn && object instanceof Marked marked && marks.number(marked) == 0) {
-            boolean unused = claim(marked, known); // It was released, and has come back.
+            boolean unused = claim(marked, known); // The object had left the graph, and has returned.
         }
         watch(object, known);
         saved.add(known);
@@ -367,12 +377,12 @@ public final class ObjectTable extends Numbers {
         return number;
     }
 
-    /** The last number that was given. */
+    /** Returns the last number that was assigned. */
     public long last() {
         return next - 1;
     }
 
-    /** Objects that have got numbers behind one do not count as saved; they are watched all the same. */
+    /** Marks the given objects as unsaved if their number is above {@code last}. They are still watched. */
     public void forget(List<Object> written, long last) {
         for (Object each : written) {
             long number = number(each);
@@ -383,16 +393,17 @@ public final class ObjectTable extends Numbers {
     }
 
     /**
-     * What is written to an object that may come into the graph is told from now on, if that is possible. It gets its number when it is saved.
+     * Starts to track writes to an object that may join the graph, if possible. The object is numbered when it is
+     * saved.
      *
-     * @return whether the object bears a mark by which it is known again
+     * @return whether the object has a mark that identifies it later
      */
     public boolean watch(Object object) {
         return object instanceof Marked marked
                 && ((marked.reknit$mark() < 0 && marks.keeps(marked)) || marks.keep(marked, marks.number(marked)));
     }
 
-    /** Notes the number that an object has in what was read. */
+    /** Registers an object as saved under a given number. */
     void put(Object object, long number) {
         if (looksOn || !(object instanceof Marked marked && claim(marked, number) && isTold(object))) {
             others.put(object, number);
@@ -411,7 +422,7 @@ public final class ObjectTable extends Numbers {
         return owns;
     }
 
-    /** Whether every write to an object is told or logged. */
+    /** Returns whether every write to an object is reported or recorded in an undo log. */
     boolean isTold(Object object) {
         if (object.getClass() == told) {
             return true;
@@ -421,7 +432,7 @@ public final class ObjectTable extends Numbers {
         return is;
     }
 
-    /** What is written to an object from now on is told. */
+    /** Re-arms write reporting for a numbered object. */
     void watch(Object object, long number) {
         if (object instanceof Marked marked && marked.reknit$mark() >= 0 && marks.number(marked) == number) {
             boolean unused = marks.keep(marked, number);
@@ -430,12 +441,12 @@ public final class ObjectTable extends Numbers {
         }
     }
 
-    /** Numbers up to this one are not given any more. */
+    /** Reserves all numbers up to the given one. */
     void numberBehind(long last) {
         next = Math.max(next, last + 1);
     }
 
-    /** Nothing counts as saved; all keep their numbers. */
+    /** Marks all objects as unsaved, for a full checkpoint. They keep their numbers. */
     public void beginAnew() {
         histories.beginAnew();
         classesInLog = 0;
@@ -443,7 +454,9 @@ public final class ObjectTable extends Numbers {
         prints = new Prints();
     }
 
-    /** What a merger of checkpoints left out is not saved any more; it is written anew should it come back. */
+    /**
+     * Marks an object as unsaved, for example because a merge dropped it. It is written again if it becomes reachable.
+     */
     public void forget(long number) {
         histories.forget(number);
         saved.remove(number);
@@ -467,13 +480,15 @@ public final class ObjectTable extends Numbers {
         return number(object) > last;
     }
 
-    /** Has each collection written whole when it changes next, because a checkpoint that was committed is void. */
+    /** Makes the next change of each collection write it whole, because a committed checkpoint has become invalid. */
     public void forgetEdits() {
         histories.forgetAll();
         classesInLog = 0;
     }
 
-    /** The same for the objects of an encoding that was not committed, so that no later one repeats its edits. */
+    /**
+     * Discards the edit histories of an uncommitted encoding's objects, so that no later encoding repeats its edits.
+     */
     public void forgetEdits(List<Object> written) {
         written.forEach(each -> histories.forget(number(each)));
     }
@@ -481,51 +496,52 @@ public final class ObjectTable extends Numbers {
     /**
      * Notes that the last encoding {@linkplain GraphEncoding#forFile for a file} is durable.
      *
-     * @param logBuildsOnIt whether no reader applies a later checkpoint of the log without that file
+     * @param logBuildsOnIt whether every reader of later checkpoints in the journal has that file
      */
     public void fileWritten(boolean logBuildsOnIt) {
         histories.fileWritten(logBuildsOnIt);
     }
 
-    /** Whether to gather the numbers of what was saved before and is referred to by what is written from now on. */
+    /** Sets whether to record the already saved objects that encodings refer to. */
     public void gatherReferred(boolean now) {
         gathers = now;
     }
 
-    /** Gives the numbers that were gathered. */
+    /** Passes the recorded numbers to a consumer. */
     public void forEachReferred(LongConsumer to) {
         referred.forEach(to);
     }
 
-    /** Gathers them anew. */
+    /** Clears the recorded numbers. */
     public void forgetReferred() {
         referred = new NumberSet();
     }
 
-    /** Holds no object any more that nobody else uses. */
+    /** Replaces all strong references with weak ones, so that unused objects can be collected. */
     public void letGo() {
         while (letGo(Integer.MAX_VALUE)) {}
     }
 
     /**
-     * Lets go of so many. That takes time, so it is to be done when no call waits.
+     * Replaces up to the given number of strong references with weak ones. That takes time, so call it when no call is
+     * waiting.
      *
-     * @return whether there are others
+     * @return whether strong references remain
      */
     public boolean letGo(int most) {
         return others.letGo(most);
     }
 
-    /** Whether there are objects that have to be compared. */
+    /** Returns whether any object must be compared to detect its changes. */
     public boolean compares() {
         return others.places() > 0 || marks.counted != null;
     }
 
     /**
-     * Looks for changes of objects that nobody tells of.
+     * Detects changes of the objects that cannot report them.
      *
-     * @param known those of which it is known already that they were changed
-     * @param changed takes those that do not hold what they held when they were looked at last
+     * @param known selects the objects that are already known to have changed
+     * @param changed receives the objects that differ from their last fingerprint
      */
     public void compare(Predicate<Object> known, Consumer<Object> changed) {
         marks.compareCounted(changed);
@@ -557,7 +573,7 @@ public final class ObjectTable extends Numbers {
         }
     }
 
-    /** Notes what those hold that it has not looked at yet. */
+    /** Takes the first fingerprint of the objects that have none yet. */
     public void lookAtNew() {
         for (int i = 0; i < others.places(); i++) {
             Object object = others.print(i) == 0 ? others.at(i) : null;
@@ -568,9 +584,10 @@ public final class ObjectTable extends Numbers {
     }
 
     /**
-     * Whether an object that has to be compared does not hold what it held when it was looked at last; one that is not known has not changed.
+     * Returns whether an object differs from its last fingerprint. An unknown object counts as unchanged.
      *
-     * @param otherwise what to return if that cannot be told, since it cannot be saved, or since only a log says what was changed
+     * @param otherwise the result if comparing cannot decide, because the object cannot be saved or only an undo log
+     *     records its changes
      */
     public boolean isChanged(Object object, boolean otherwise) {
         if (isTold(object) || !isCompared(object)) {
@@ -584,7 +601,9 @@ public final class ObjectTable extends Numbers {
         return others.print(place) == 0 ? otherwise : !same;
     }
 
-    /** The number of an object that is saved, or about to be, by which the log refers to it from now on; 0 for others. */
+    /**
+     * Returns the number of a saved object, and records that the journal refers to it. Returns 0 for an unsaved object.
+     */
     public long refer(Object object) {
         long number = number(object);
         if (number == 0 || !saved.has(number)) {
@@ -594,7 +613,7 @@ public final class ObjectTable extends Numbers {
         return number;
     }
 
-    /** Gives what an object refers to, as far as it has to be compared to know whether it was changed, or may lead to something that has. */
+    /** Passes on the objects in a holder that must be compared to detect a change, or that may lead to such objects. */
     public void forEachCompared(Object holder, Consumer<Object> to) {
         if (!isOfAnother(holder)) {
             trial.forEachHeld(holder, each -> {
@@ -609,10 +628,10 @@ public final class ObjectTable extends Numbers {
         return SaveableSerializer.isOwner(object) && !isKnown(object);
     }
 
-    /** Whether an object can be saved, and changed without a word. */
+    /** Returns whether an object is savable, and can change without reporting it. */
     public boolean changesUnnoticed(Object object) {
         if (object instanceof TrackedCollection) {
-            return true; // It is handed out only as a whole, or where it cannot log.
+            return true; // It is exposed only as a whole, or where it cannot record its changes.
         }
         Serializer serializer = Serializers.of(object);
         Descriptor type = serializer.descriptor();
@@ -620,38 +639,38 @@ public final class ObjectTable extends Numbers {
         return changes && !isTold(object) && !isOfAnother(object);
     }
 
-    /** A hash of what an object holds, whatever has a number and what not; 0 if it cannot be saved. */
+    /** Returns a fingerprint of an object that does not depend on object numbers; 0 if the object cannot be saved. */
     public long print(Object object) {
         return trial.writeByIdentity(object) ? trial.print() : 0;
     }
 
-    /** How many bytes that was of. */
+    /** Returns the number of bytes that the last fingerprint covered. */
     public int printedBytes() {
         return trial.length();
     }
 
-    /** Whether an object has to be compared, and was not met in the graph yet. */
+    /** Returns whether an object must be compared to detect changes, and has not been seen in the graph yet. */
     public boolean isNew(Object object) {
         return number(object) == 0 && !isTold(object) && isCompared(object);
     }
 
-    /** Whether an object was met in the graph, saved or not. */
+    /** Returns whether an object has been seen in the graph, saved or not. */
     public boolean isKnown(Object object) {
         return number(object) != 0;
     }
 
-    /** Whether an object is saved, or about to be. */
+    /** Returns whether an object is saved, or is being saved. */
     public boolean isSaved(Object object) {
         long number = number(object);
         return number != 0 && saved.has(number);
     }
 
-    /** Collections that log their changes and bear no mark were made by a runtime of before. */
+    /** Tracked collections are never compared. Those without a mark come from an earlier runtime. */
     private static boolean isCompared(Object object) {
         return !(object instanceof TrackedCollection) && Serializers.of(object).changes();
     }
 
-    /** The same before a call; what cannot be saved has not changed. */
+    /** Like {@link #compare}, before a call. An object that cannot be saved counts as unchanged. */
     public void compareBeforeCall(Consumer<Object> changed) {
         compared = 0;
         for (int i = 0; i < others.places(); i++) {
@@ -662,20 +681,21 @@ public final class ObjectTable extends Numbers {
         }
     }
 
-    /** Whether all that has to be compared is so little that each call can do it. */
+    /** Returns whether the compared objects are few and small enough to compare them on every call. */
     public boolean comparesLittle() {
         return others.places() <= FEW && compared <= LITTLE && marks.listener.allowsFallbacks();
     }
 
     private boolean isAsBefore(int place, Object object) {
-        long print = trial.write(object) ? trial.print() : 0; // What cannot be saved is said by who tries to save it.
+        long print =
+                trial.write(object) ? trial.print() : 0; // The next encoding reports an object that cannot be saved.
         compared += trial.length();
         boolean same = print != 0 && print == others.print(place);
         others.print(place, print);
         return same;
     }
 
-    /** What compares objects with what was written of them. */
+    /** Returns the scratch encoder that compares objects with their saved bytes. */
     TrialEncoding trial() {
         return trial;
     }
@@ -684,7 +704,7 @@ public final class ObjectTable extends Numbers {
         return prints;
     }
 
-    /** An object holds what a checkpoint has, or what needs none; if it is woven, that is what an {@link Audit} expects. */
+    /** Declares an object's current contents as saved. For a woven object, an {@link Audit} then expects them. */
     public void expect(Object object) {
         long number = wovenNumber(object);
         if (number != 0 && trial.write(object)) {
@@ -692,12 +712,12 @@ public final class ObjectTable extends Numbers {
         }
     }
 
-    /** 0 unless it is woven, and tells this keeper of its changes. */
+    /** Returns the number of a woven object that reports its writes to this table; 0 for other objects. */
     private long wovenNumber(Object object) {
         return object instanceof Saveable && isTold(object) ? marks.number((Marked) object) : 0;
     }
 
-    /** An object was just written by the {@link #trial}; this is what it holds when it is compared next. */
+    /** Stores the fingerprint of the object that the {@link #trial} has just encoded, for the next comparison. */
     void looked(Object object) {
         long number = wovenNumber(object);
         if (number != 0) {

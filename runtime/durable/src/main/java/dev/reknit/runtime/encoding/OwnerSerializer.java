@@ -5,7 +5,7 @@ import java.lang.reflect.Field;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The serializer of a reference to an object that has a state of its own: its class and its key. */
+/** Writes a reference to another durable object, as its class and its key. */
 final class OwnerSerializer extends Serializer {
     private static final ClassValue<Serializer> FORMS = new ClassValue<>() {
         @Override
@@ -26,7 +26,7 @@ final class OwnerSerializer extends Serializer {
         return FORMS.get(type);
     }
 
-    /** The name of the field that has the key; null if there is none. */
+    /** Returns the name of the {@link Key} field, or null if there is none. */
     static @Nullable String keyField(Class<?> type) {
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
             for (Field field : each.getDeclaredFields()) {

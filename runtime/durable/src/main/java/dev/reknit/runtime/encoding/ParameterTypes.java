@@ -12,19 +12,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The generic types of a method's parameters. Arguments that were written for others are held against them, as the values of fields are. Safe for use by several threads.
+ * The generic types of a method's parameters. Journaled arguments that were written for other types are checked against
+ * them and converted, as the values of fields are. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public final class ParameterTypes {
-    /** Those of a method that has no generic parameter. */
+    /** The types of a method without generic parameters. */
     public static final ParameterTypes NONE = new ParameterTypes(List.of(), true);
 
     private record Generic(int place, Variable variable, ResolvedType type) {}
 
     private final List<Generic> generic;
 
-    /** Whether what cannot be converted is refused; else it is left as it is. */
+    /** Whether an argument that cannot be converted is rejected. Otherwise it is left unchanged. */
     private final boolean refuses;
 
     private ParameterTypes(List<Generic> generic, boolean refuses) {
@@ -32,7 +33,7 @@ public final class ParameterTypes {
         this.refuses = refuses;
     }
 
-    /** Those of a method as it is in a class that has or inherits it. */
+    /** Returns the parameter types of a method, resolved for a class that declares or inherits it. */
     public static ParameterTypes of(Method method, Class<?> in) {
         List<Generic> generic = new ArrayList<>();
         Parameter[] parameters = method.getParameters();
@@ -51,24 +52,27 @@ public final class ParameterTypes {
         return new ParameterTypes(List.copyOf(generic), true);
     }
 
-    /** What the log says of them; empty if there are none. */
+    /** Returns the types as they are stored in the journal; empty if there are none. */
     public String text() {
         return generic.stream().map(each -> each.type().text() + ';').collect(Collectors.joining());
     }
 
     /**
-     * Those that the arguments of calls are held against which were written with some {@link #text}. None if that is the same: after an unchecked cast, a
-     * call gets again what it got. Where the log says nothing, that cannot be told from a change, so numbers are widened and nothing is refused.
+     * Returns the types to check arguments against that were journaled with the given {@link #text}.
+     *
+     * <p>If the text is unchanged, nothing is checked, so that a call after an unchecked cast is replayed with the same
+     * arguments. If the journal has no text, an unchecked cast cannot be distinguished from a changed signature, so
+     * numbers are widened and nothing is rejected.
      */
     public ParameterTypes since(String written) {
         return written.equals(text()) ? NONE : new ParameterTypes(generic, !written.isEmpty());
     }
 
     /**
-     * Gives arguments, and their elements, the types that they are declared with today.
+     * Converts arguments and their elements to the currently declared types.
      *
-     * @param parts of the state, which have those already
-     * @throws StateReadException if that is not possible
+     * @param parts the arguments that belong to the state, and are already converted
+     * @throws StateReadException if an argument cannot be converted
      */
     public void convert(@Nullable Object[] arguments, Collection<Object> parts) {
         for (int i = 0; i < generic.size(); i++) {

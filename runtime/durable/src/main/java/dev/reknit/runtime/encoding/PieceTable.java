@@ -10,12 +10,12 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoded body of a collection or array, its fields and then its elements, to which edits are applied. Needs no
- * application class. For one thread.
+ * Applies edits to the encoded body of a collection or array: its fields, followed by its elements. Needs no
+ * application class. Not thread-safe.
  *
- * <p>The elements are ranges of blocks in a randomized search tree, so a splice takes expected logarithmic
- * time wherever it is. When the pieces take more memory than the body, they are copied into one block again, which is
- * amortized constant time for each byte of an edit.
+ * <p>The elements are ranges of blocks in a randomized search tree, so a splice takes expected logarithmic time at any
+ * position. When the pieces take more memory than the body, they are copied into one block again, which is amortized
+ * constant time for each byte of an edit.
  */
 final class PieceTable {
     /** The approximate heap that one splice takes, in bytes. */
@@ -34,19 +34,19 @@ final class PieceTable {
     private @Nullable Piece root;
     private long editBytes;
 
-    /** Is shown each splice before it is applied. */
+    /** Receives each splice before it is applied. */
     interface Observer {
         void splice(int index, ByteInput removed, ByteInput added);
     }
 
-    /** Keeps the bytes of the body, and overwrites primitive elements in them. */
+    /** Creates a table. The body is not copied, and primitive elements are overwritten in it. */
     PieceTable(byte[] body, Descriptor type, Scan scan) {
         this.body = body;
         this.type = type;
         this.scan = scan;
     }
 
-    /** Returns the revision of a body that no entry gives another. */
+    /** Returns the revision of a body for which no entry declares one. */
     static int firstRevision(byte[] body) {
         CRC32C checksum = new CRC32C();
         checksum.update(body);
@@ -59,9 +59,9 @@ final class PieceTable {
     }
 
     /**
-     * Applies an edit, and keeps its bytes.
+     * Applies an edit. The array is not copied.
      *
-     * @throws StateReadException if it does not fit; the table is unusable then
+     * @throws StateReadException if the edit does not match the body; the table is then unusable
      */
     void apply(byte[] edit, @Nullable Observer observer) {
         ElementBlock all = index();
@@ -125,7 +125,7 @@ final class PieceTable {
         return index();
     }
 
-    /** Returns where the entries end into which the {@linkplain #flatten flat} body is cut; at least one. */
+    /** Returns the end offsets of the entries into which the {@linkplain #flatten flat} body is split; at least one. */
     List<Integer> cuts() {
         ElementBlock all = flatten();
         if (type.equals(BitSetSerializer.ONLY.descriptor())) {

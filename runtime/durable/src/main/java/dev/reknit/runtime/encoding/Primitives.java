@@ -3,7 +3,7 @@ package dev.reknit.runtime.encoding;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
 
-/** Arrays of primitive types, in bulk. Big-endian. */
+/** Copies primitive arrays to and from bytes in bulk, in big-endian order. */
 final class Primitives {
     private Primitives() {}
 
@@ -35,11 +35,11 @@ final class Primitives {
     }
 
     /**
-     * Reads elements up to the end.
+     * Reads elements up to the end of the input.
      *
-     * @param index of the first
-     * @param size how many bytes each has
-     * @return the index behind the last
+     * @param index the index of the first element
+     * @param size the size of an element in bytes
+     * @return the index after the last element
      */
     static int copyIn(StateReader from, Object array, int index, int size) {
         int left = from.left();

@@ -3,7 +3,10 @@ package dev.reknit.runtime.encoding;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** By the number of an object, a hash of what a checkpoint has of it. In pages that are there while one of theirs is. Not safe for use by several threads. */
+/**
+ * Maps object numbers to fingerprints of their saved contents. Pages are allocated on demand, and released when they
+ * become empty. Not thread-safe.
+ */
 final class Prints {
     private static final int PAGE_BITS = 6;
     private static final int PAGE = 1 << PAGE_BITS;
@@ -13,7 +16,7 @@ final class Prints {
     private int[] @Nullable [] pages = new int[1] @Nullable [];
     private long count;
 
-    /** How many objects have one. */
+    /** Returns the number of objects that have a fingerprint. */
     long count() {
         return count;
     }
@@ -22,7 +25,7 @@ final class Prints {
         return page(number)[place(number)] != NONE;
     }
 
-    /** Whether an object has this one. */
+    /** Returns whether an object has the given fingerprint. */
     boolean is(long number, long print) {
         return page(number)[place(number)] == folded(print);
     }

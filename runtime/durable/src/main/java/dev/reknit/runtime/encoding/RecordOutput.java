@@ -6,12 +6,15 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Puts objects into records, which it gives to a sink, each after the descriptions of its classes. For one thread. */
+/**
+ * Packs encoded objects into records and passes them to a sink, each preceded by the descriptors of its new classes.
+ * Not thread-safe.
+ */
 final class RecordOutput {
-    /** A record that has become so long is ended at the next opportunity. */
+    /** A record of this length is ended at the next opportunity. */
     static final int LONG = 1 << 18;
 
-    /** What cannot be ended, such as a long text, goes over several records of this length. */
+    /** A value that cannot be split, such as a long string, spans several records of this length. */
     private static final int LONGEST = 1 << 20;
 
     private final ClassTable table;
@@ -20,15 +23,15 @@ final class RecordOutput {
     private final StateWriter classes;
     private int classesWritten;
 
-    /** Of the object that is being written. */
+    /** The number of the object that is being written. */
     private long number;
 
-    /** What goes on with it in the next record if this one becomes too long. */
+    /** The entry type that continues the object in the next record, if this record becomes too long. */
     private int rest;
 
     private int lengthAt;
 
-    /** The bytes of its body in earlier records. */
+    /** The number of bytes of the object's body that are in earlier records. */
     private long cutBytes;
 
     /** The parts of the current object's body that earlier records have, if it is being copied. */
@@ -45,7 +48,7 @@ final class RecordOutput {
         to.cutAt(LONG, this::cut);
     }
 
-    /** Takes what stands in the records. */
+    /** Returns the writer for the contents of the records. */
     StateWriter writer() {
         return to;
     }
@@ -60,9 +63,9 @@ final class RecordOutput {
     }
 
     /**
-     * Begins with an object.
+     * Begins an entry.
      *
-     * @param type the number of its class, or what else may stand there
+     * @param type the number of the object's class, or an entry type of {@link ClassTable}
      */
     void begin(long itsNumber, int type) {
         number = itsNumber;
@@ -84,12 +87,12 @@ final class RecordOutput {
         }
     }
 
-    /** Keeps a copy of the body of the object that was just begun, unless it gets longer than so many bytes. */
+    /** Keeps a copy of the current object's body, unless it exceeds the given length. */
     void copyUpTo(long maxBytes) {
         copyLimit = maxBytes;
     }
 
-    /** Returns that copy, before {@link #end}; null if there is none, or it is shorter than so many bytes. */
+    /** Returns the copy of the body, before {@link #end}; null if there is none, or it is below the given length. */
     byte @Nullable [] takeCopy(int minBytes) {
         if (!copied.isEmpty() || to.length() - lengthAt > minBytes) {
             copyPart();
@@ -138,7 +141,7 @@ final class RecordOutput {
         to.references(references);
     }
 
-    /** Gives the sink what it has not. */
+    /** Passes the buffered bytes to the sink. */
     void flush() {
         int known = table.size();
         if (known > classesWritten) {

@@ -12,14 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The serializer of a record, whose components are taken by their accessors and given to its canonical constructor. */
+/**
+ * The serializer of a record. Components are read through their accessors, and restored through the canonical
+ * constructor.
+ */
 final class RecordSerializer extends Serializer {
     private static final ThreadLocal<List<Class<?>>> UNDER_WAY = ThreadLocal.withInitial(ArrayList::new);
 
-    /** Object, StateWriter: void. */
+    /** One handle for each component, of type {@code (StateWriter, Object)void}. */
     private final MethodHandle[] writers;
 
-    /** Object[]: Object. */
+    /** The canonical constructor, of type {@code (Object[])Object}. */
     private final MethodHandle constructor;
 
     private final Field[] fields;
@@ -60,7 +63,10 @@ final class RecordSerializer extends Serializer {
         }
     }
 
-    /** Whether nothing that it refers to has a number. A record that may refer to its own kind has one, so that chains of them may be long. */
+    /**
+     * Returns whether a record refers to no numbered object. A recursive record type is numbered, so that long chains
+     * need no deep stack.
+     */
     private static boolean holdsValuesOnly(Class<?> type) {
         List<Class<?>> underWay = UNDER_WAY.get();
         if (underWay.contains(type)) {
@@ -144,7 +150,10 @@ final class RecordSerializer extends Serializer {
         return made;
     }
 
-    /** Most constructors just keep what they get, so that collections among that can be filled later. */
+    /**
+     * Returns the components that the constructor has replaced. Most keep their arguments, whose collections can then
+     * be filled later.
+     */
     private List<CopiedComponent> copies(Object record, Object[] values) {
         List<CopiedComponent> copies = new ArrayList<>(0);
         try {

@@ -1,26 +1,28 @@
 package dev.reknit.runtime.encoding;
 
 /**
- * Takes the records into which a graph is encoded.
+ * Receives the records of an encoded graph.
  *
  * @hidden Internal; not part of the API.
  */
 public interface RecordSink {
-    /** The type of a record that describes classes. It stands before those that have objects of them. */
+    /** The type of a record with class descriptors. It precedes the records with objects of those classes. */
     int CLASSES = 2;
 
-    /** The type of a record that has objects, or changes of them. */
+    /** The type of a record with objects, or changes of objects. */
     int OBJECTS = 3;
 
-    /** The type of a record that has the beginning of the next one of objects, which would be too long as a whole. */
+    /**
+     * The type of a record with a leading chunk of the next {@link #OBJECTS} record, which would be too long otherwise.
+     */
     int BEGINNING = 4;
 
     /**
-     * Takes a record.
+     * Receives a record.
      *
      * @param type {@link #CLASSES}, {@link #OBJECTS} or {@link #BEGINNING}
-     * @param bytes has the record at its beginning; used again afterwards
-     * @param length of the record
+     * @param bytes a buffer that starts with the record, and is reused afterwards
+     * @param length the length of the record
      */
     void record(int type, byte[] bytes, int length);
 }

@@ -6,25 +6,25 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-/** Finds the way to what was refused: goes through the graph once more, and remembers who referred to whom. */
+/** Finds the path to a value that cannot be saved, by encoding the graph again and recording each reference. */
 final class ReferencePath {
     private final List<Step> steps = new ArrayList<>();
     private int current = -1;
 
     /**
-     * How an object was found.
+     * The reference through which an object was first reached.
      *
-     * @param from the index of the one that refers to it; -1 for none
-     * @param reference the how manyth of its references, from 1
+     * @param from the index of the referring object; -1 for none
+     * @param reference the position among that object's references, starting at 1
      */
     private record Step(Object object, int from, int reference) {}
 
-    /** The current object refers to another for the first time. */
+    /** Records the first reference to an object, from the current one. */
     void found(Object object, int reference) {
         steps.add(new Step(object, current, reference));
     }
 
-    /** The path, by fields, from an object to the first thing that it cannot be saved with. */
+    /** Returns the field path from an object to the first value that cannot be saved. */
     static String pathTo(Object from) {
         ReferencePath trace = new ReferencePath();
         StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());

@@ -2,16 +2,16 @@ package dev.reknit.runtime.encoding;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something was found that cannot be saved; the path to it is not known yet. */
+/** Thrown when a value cannot be saved, before the path to it is known. */
 final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final @Nullable Class<?> type;
 
     /**
-     * Creates it.
+     * Creates a refusal.
      *
-     * @param found what it is and why; to follow the words "which refers to"
+     * @param found the value's description and the reason, worded to follow "which refers to"
      */
     Refusal(String found, @Nullable Class<?> type) {
         super(found, null, false, false);

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The serializer of what cannot be saved: says so. */
+/** The serializer of a class that cannot be saved. It throws an exception with the reason. */
 final class RefusedSerializer extends Serializer {
     private static final Map<Class<?>, String> REASONS = Map.of(
             Thread.class, "which is running code",

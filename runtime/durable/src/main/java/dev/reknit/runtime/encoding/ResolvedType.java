@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A declared type whose variables are replaced by what they stand for.
+ * A declared type in which type variables are replaced by their actual types.
  *
- * @param arguments of an array, the type of its elements
+ * @param arguments the type arguments; for an array, its element type
  */
 record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
     private static final ResolvedType ANY = new ResolvedType(Object.class, List.of());
 
-    /** Variables that are not bound stand for anything. */
+    /** Resolves a type. Unbound variables resolve to {@code Object}. */
     static ResolvedType of(Type type, Map<Type, ResolvedType> bound) {
         if (type instanceof Class<?> raw) {
             return new ResolvedType(raw, List.of());
@@ -38,14 +38,17 @@ record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
         return bound.getOrDefault(type, ANY);
     }
 
-    /** Such as {@code java.util.List<java.lang.Long>}. */
+    /** Returns the type's name, such as {@code java.util.List<java.lang.Long>}. */
     String text() {
         return arguments.isEmpty()
                 ? raw.getName()
                 : arguments.stream().map(ResolvedType::text).collect(Collectors.joining(",", raw.getName() + '<', ">"));
     }
 
-    /** What the variables of a subtype and of its superclasses stand for in an object that is declared with this type. */
+    /**
+     * Returns the bindings of the type variables of a subtype and its superclasses, for an object declared with this
+     * type.
+     */
     Map<Type, ResolvedType> variablesOf(Class<?> subtype) {
         Map<Type, ResolvedType> bound = new HashMap<>();
         try {
@@ -56,7 +59,7 @@ record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
                 }
             }
         } catch (TypeNotPresentException missing) {
-            return Map.of(); // A class works without those that only its supertypes' arguments name.
+            return Map.of(); // A class works without the classes that only its supertypes' type arguments name.
         }
         return bound;
     }

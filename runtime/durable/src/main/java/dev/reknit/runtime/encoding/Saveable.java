@@ -1,18 +1,16 @@
 package dev.reknit.runtime.encoding;
 
 /**
- * What woven classes implement whose objects can be saved. All is written by the weaver; nobody else calls it.
+ * Implemented by woven classes whose objects can be saved. The weaver generates all methods, and only the runtime calls
+ * them.
  *
- * <p>Besides these methods such a class has
+ * <p>Such a class also has <ul> <li>a synthetic constructor that takes a {@link StateReader}, unless it is a durable
+ * class. It calls the same constructor of the superclass, or the no-argument constructor of an unwoven superclass, and
+ * then reads the final fields; <li>the constant {@code private static final String reknit$state}, which {@link Shape}
+ * reads. </ul>
  *
- * <ul>
- *   <li>unless its objects have a state of their own, a synthetic constructor that takes a {@link StateReader}: calls the superclass's of that kind, or the one without parameters
- *       of a superclass that is not woven, then takes the final fields;
- *   <li>the constant {@code private static final String reknit$state}, which {@link Shape} reads.
- * </ul>
- *
- * <p>State is every field that is not static, transient, ephemeral or redundant. Fields are written and taken in the order of the
- * constant, those of the superclass first.
+ * <p>The state consists of every field that is not static, transient, ephemeral or redundant. Fields are written and
+ * read in the order of the constant, those of the superclass first.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -20,15 +18,15 @@ public interface Saveable {
     /** Writes the final fields. */
     void reknit$saveFinal(StateWriter to);
 
-    /** Writes the other fields. */
+    /** Writes the non-final fields. */
     void reknit$save(StateWriter to);
 
-    /** Takes the other fields. */
+    /** Reads the non-final fields. */
     void reknit$load(StateReader from);
 
     /**
-     * Takes the final fields for an object that its own constructor made: passes over primitive values, and has what the others refer
-     * to filled in place by {@link StateReader#refill}.
+     * Reads the final fields for an already constructed object. Skips primitive values, and restores referenced objects
+     * in place through {@link StateReader#refill}.
      */
     void reknit$refill(StateReader from);
 }

@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The serializer of a woven class. */
 final class SaveableSerializer extends Serializer {
-    /** Those that the shapes are of. */
+    /** The class of each shape. */
     private final List<Class<?>> classes;
 
     private final Map<Integer, Field> fields = new ConcurrentHashMap<>();
     private final @Nullable MethodHandle constructor;
 
-    /** Whether its objects have a state of their own. */
+    /** Whether the class is durable, so that each object has its own stored state. */
     private final boolean owns;
 
-    /** Whether some of them may be constants; null if that was not looked after, since it runs the class's initializer. */
+    /** Whether some instances may be constants. Null until needed, because finding out initializes the class. */
     private volatile @Nullable Boolean constants;
 
     private SaveableSerializer(
@@ -44,12 +44,12 @@ final class SaveableSerializer extends Serializer {
         this.owns = type.isAnnotationPresent(Checkpointed.class);
     }
 
-    /** Whether its objects have a state of their own. */
+    /** Returns whether the class is durable, so that each object has its own stored state. */
     boolean owns() {
         return owns;
     }
 
-    /** Whether an object has a state of its own. */
+    /** Returns whether an object is durable, with its own stored state. */
     static boolean isOwner(Object object) {
         return listener(object) instanceof StateOwner owner && owner.isOf(object);
     }
@@ -64,13 +64,13 @@ final class SaveableSerializer extends Serializer {
         return value.getClass() == Object.class || isInjected(value);
     }
 
-    /** Who listens to changes of an object; null if nobody does. */
+    /** Returns the commit listener of an object, or null if it has none. */
     static @Nullable CommitListener listener(Object object) {
         InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
         return lock == null ? null : lock.listener();
     }
 
-    /** Without former names. */
+    /** Returns a shape without its former names. */
     static Shape bare(Shape shape) {
         return new Shape(
                 shape.name(),
@@ -107,7 +107,9 @@ final class SaveableSerializer extends Serializer {
         }
     }
 
-    /** Null if no object is made from saved state: of an abstract class, and of one whose objects have a state of their own. */
+    /**
+     * Returns the constructor for saved state. Null for abstract and durable classes, which are never created that way.
+     */
     private static @Nullable MethodHandle constructor(Class<?> type) throws ReflectiveOperationException {
         if (Modifier.isAbstract(type.getModifiers()) || type.isAnnotationPresent(Checkpointed.class)) {
             return null;
@@ -158,7 +160,7 @@ final class SaveableSerializer extends Serializer {
     @Override
     void write(Object object, StateWriter to) {
         Saveable saveable = (Saveable) object;
-        // Its own constructor gives an object what its final fields refer to.
+        // The values of a durable object's final fields come from its own constructor.
         to.given(owns && listener(object) instanceof StateOwner);
         saveable.reknit$saveFinal(to);
         to.given(false);

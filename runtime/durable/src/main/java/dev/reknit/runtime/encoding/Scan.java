@@ -4,19 +4,18 @@ import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Passes over values without making anything of them, and tells the numbers of the objects that they refer to. */
+/** Skips encoded values without creating objects, and reports the numbers of the objects that they refer to. */
 final class Scan {
     private static final int DEEPEST = 400;
 
     private final IntFunction<StoredClass> classes;
     private int depth;
 
-    /** Creates one. */
     Scan(IntFunction<StoredClass> classes) {
         this.classes = classes;
     }
 
-    /** Passes over a value of a type; is told of the objects it refers to, unless null. */
+    /** Skips a value of the given type, and passes the numbers that it refers to to the consumer, if there is one. */
     void skip(char letter, ByteInput in, @Nullable LongConsumer numbers) {
         switch (letter) {
             case 'Z', 'B' -> in.skip(1);
@@ -73,14 +72,14 @@ final class Scan {
         depth--;
     }
 
-    /** Passes over all fields. */
+    /** Skips all fields. */
     void fields(Descriptor type, ByteInput in, @Nullable LongConsumer numbers) {
         for (Shape.Field each : type.fields()) {
             skip(each.letter(), in, numbers);
         }
     }
 
-    /** Passes over the contents, up to the end. */
+    /** Skips the contents, up to the end of the input. */
     void contents(Descriptor type, ByteInput in, @Nullable LongConsumer numbers) {
         if (type.contents().size > 0 || type.contents() == Contents.NONE) {
             in.skip(in.left());
@@ -91,7 +90,7 @@ final class Scan {
         }
     }
 
-    /** Passes over what an object needs when it is made. */
+    /** Skips the values that are needed to create an object. */
     void made(StoredClass type, ByteInput in, LongConsumer numbers) {
         Descriptor descriptor = type.descriptor;
         for (int i = 0; i < type.finals; i++) {
@@ -102,7 +101,7 @@ final class Scan {
         }
     }
 
-    /** All that an object refers to: by its fields, its contents, and changes of them. */
+    /** Reports all objects that an object refers to in its fields, its contents and their changes. */
     void object(StoredGraph graph, int slot, LongConsumer numbers) {
         StoredClass type = graph.typeOf(slot);
         ByteInput in = graph.input(slot);
@@ -118,7 +117,7 @@ final class Scan {
         }
     }
 
-    /** The keys of a map, or the elements of something else, in its contents or changes. */
+    /** Reports the objects in the keys of a map, or in the elements of another collection, from contents or changes. */
     void keys(Descriptor type, boolean changes, ByteInput in, LongConsumer numbers) {
         boolean entries = type.contents() == Contents.ENTRIES;
         while (!in.atEnd()) {
@@ -130,7 +129,7 @@ final class Scan {
         }
     }
 
-    /** Passes over changes, up to the end. */
+    /** Skips changes by key, up to the end of the input. */
     void changes(Descriptor type, ByteInput in, @Nullable LongConsumer numbers) {
         while (!in.atEnd()) {
             boolean there = in.bool();

@@ -8,9 +8,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares objects with what a {@link GraphEncoding} has written of them. An object is watched from the moment on when it is written; who writes to it
- * in the same moment may not see that yet, and what he writes may not be seen by the encoding. So each is looked at once more. For whoever has the
- * graph's lock; may be done piece by piece.
+ * Verifies that objects still match the bytes that a {@link GraphEncoding} wrote for them. Tracking of an object starts
+ * when it is encoded, so a concurrent write may be neither reported nor encoded. Comparing each object once more closes
+ * that race. The caller holds the graph's lock, and may verify in several steps.
  *
  * @hidden Internal; not part of the API.
  */
@@ -25,11 +25,11 @@ public final class SecondLook {
     private ByteInput in = new ByteInput(new byte[0], 0, 0);
 
     /**
-     * Creates a look that was not begun.
+     * Creates a verification that has not begun.
      *
-     * @param objects as {@link GraphEncoding#written} names them
-     * @param keys what was written of single keys
-     * @param edited as {@link EditWriter#edited} has them
+     * @param objects the result of {@link GraphEncoding#written}
+     * @param keys the keys that were written individually
+     * @param edited the result of {@link EditWriter#edited}
      */
     SecondLook(ObjectTable table, List<Object> objects, List<WrittenKeys> keys, Map<Object, byte @Nullable []> edited) {
         this.edited = edited;
@@ -52,15 +52,15 @@ public final class SecondLook {
         in.end = 0;
     }
 
-    /** Whether it has looked at all. */
+    /** Returns whether all objects have been verified. */
     public boolean isDone() {
         return object == objects.size();
     }
 
     /**
-     * Looks at the single keys that were written, unless it was done.
+     * Verifies the individually written keys, unless that is already done.
      *
-     * @param changed takes the collection and the key where there is something else now
+     * @param changed receives the collection and the key of each entry that differs
      */
     public void lookAtKeys(BiConsumer<Object, @Nullable Object> changed) {
         for (int i = 0; i < keys.size(); i++) {
@@ -70,11 +70,11 @@ public final class SecondLook {
     }
 
     /**
-     * Looks at some objects.
+     * Verifies the next objects.
      *
-     * @param bytes of so many or a few more
-     * @param known those of which it is known that they were changed, and which are passed over
-     * @param changed takes those that are not as they were written
+     * @param bytes the approximate number of bytes to compare
+     * @param known selects the objects that are already known to have changed, which are skipped
+     * @param changed receives the objects that differ from their written bytes
      */
     public void goOn(long bytes, Predicate<Object> known, Consumer<Object> changed) {
         for (long left = bytes; left > 0 && !isDone(); ) {
@@ -89,7 +89,9 @@ public final class SecondLook {
         }
     }
 
-    /** Whether the object has what is written next: so many bytes, or if not, less than 0. */
+    /**
+     * Compares an object with the next entry. Returns the number of bytes compared, or a negative value if they differ.
+     */
     private long compare(Object next, boolean passed) {
         int type = begin();
         while (type == ClassTable.CHANGES) {
@@ -112,7 +114,7 @@ public final class SecondLook {
         return same ? compared : -1L - compared;
     }
 
-    /** The same for an object of which edits were written. A recorder notices the writes of other threads by itself. */
+    /** Like {@link #compare}, for an object that was written as edits. A recorder detects concurrent writes itself. */
     private long compareEdited(Object next, boolean passed) {
         byte[] body = edited.remove(next);
         if (!passed
@@ -133,7 +135,7 @@ public final class SecondLook {
         return same ? body.length : -1L - body.length;
     }
 
-    /** Turns to the next record about an object; the number of its class. */
+    /** Moves to the next entry, and returns the number of its class. */
     private int begin() {
         while (in.atEnd()) {
             byte[] bytes = records.get(record++);
@@ -149,7 +151,9 @@ public final class SecondLook {
         int unused = in.skip(in.count());
     }
 
-    /** Whether there is more of the same object, and if so, turns to it. Only the first in a record can be that. */
+    /**
+     * Moves to the continuation of the current object, if there is one. A continuation is always first in its record.
+     */
     private boolean goesOn() {
         if (!in.atEnd() || record == records.size()) {
             return false;

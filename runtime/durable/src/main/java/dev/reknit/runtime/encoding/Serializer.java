@@ -8,25 +8,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the objects of one class are written and made again. One for each class in a process, without state that changes; see {@link Serializers}.
+ * Writes and restores the objects of one class. There is one immutable instance for each class; see
+ * {@link Serializers}.
  */
 abstract class Serializer {
     private static final AtomicInteger IDS = new AtomicInteger();
 
-    /** Its number in this process. */
+    /** A number that identifies this serializer within the process. */
     final int id = IDS.getAndIncrement();
 
     private final Class<?> type;
     private final List<Shape> shapes;
     private final Descriptor descriptor;
 
-    /** Whether its objects stand where they are referred to. */
+    /** Whether objects are written in place of the reference to them. */
     private final boolean inline;
 
     /**
      * Creates a serializer.
      *
-     * @param shapes with former names
+     * @param shapes the shapes, including their former names
      */
     Serializer(Class<?> type, List<Shape> shapes, Descriptor descriptor) {
         this.type = type;
@@ -35,12 +36,12 @@ abstract class Serializer {
         this.inline = descriptor.kind().inline;
     }
 
-    /** The class of the objects. */
+    /** Returns the class of the objects. */
     final Class<?> type() {
         return type;
     }
 
-    /** The shapes of the class and its superclasses, the highest first. */
+    /** Returns the shapes of the class and its superclasses, the topmost first. */
     final List<Shape> shapes() {
         return shapes;
     }
@@ -49,12 +50,12 @@ abstract class Serializer {
         return descriptor;
     }
 
-    /** The serializer that this one has for an object; almost always itself. */
+    /** Returns the serializer for a particular object, which is almost always this one. */
     Serializer of(Object object) {
         return UnknownFields.serializer(this, object);
     }
 
-    /** Puts a reference to an object. */
+    /** Writes a reference to an object. */
     void put(Object object, StateWriter to) {
         Serializer serializer = of(object);
         if (serializer.inline) {
@@ -76,13 +77,13 @@ abstract class Serializer {
         throw new AssertionError(descriptor.name() + " is not a collection");
     }
 
-    /** Makes an object; takes the final fields, and for what cannot be changed, the contents. */
+    /** Creates an object. Reads the final fields and, for an immutable object, the contents. */
     abstract Object make(StateReader from);
 
-    /** Takes the other fields. */
+    /** Reads the non-final fields. */
     void load(Object made, StateReader from) {}
 
-    /** The same for an object that its own constructor made: what is not saved keeps what that has given it. */
+    /** Like {@link #load}, for an already constructed object. Fields that are not saved keep their values. */
     void reload(Object there, StateReader from) {
         load(there, from);
     }
@@ -97,46 +98,46 @@ abstract class Serializer {
         added.forEach((field, value) -> Instances.set(field, there, value));
     }
 
-    /** Returns the accessible field at a place of the descriptor, for a class that is saved field by field. */
+    /** Returns the accessible field at an index of the descriptor, for a class that is saved field by field. */
     Field field(int place) {
         throw new AssertionError(descriptor.name() + " has no fields");
     }
 
-    /** Takes the final fields for an object that is there already. */
+    /** Reads the final fields for an already constructed object. */
     void refill(Object there, StateReader from) {
         from.skipFinalFields();
     }
 
-    /** What an object shows without having contents of its own: if the one was changed, the other was. Null if it shows nothing. */
+    /** Returns the backing object of a view, which changes whenever the view does. Null if the object is not a view. */
     @Nullable
     Object shown(Object view) {
         return null;
     }
 
-    /** Whether an object can be filled when it is there already; not so if it gets all when it is made. */
+    /** Returns whether an existing object can be filled. False if objects receive all their contents at creation. */
     boolean fillsLater() {
         return descriptor.kind() == Kind.OBJECT || descriptor.kind() == Kind.BUILT_IN;
     }
 
-    /** Whether the bytes of an object may be others later. */
+    /** Returns whether the encoding of an object can change over time. */
     boolean changes() {
         return descriptor.kind() != Kind.RECORD;
     }
 
-    /** Empties an object that is there already, before it is filled. */
+    /** Clears an existing object before it is filled. */
     void clear(Object there) {}
 
     /**
-     * Takes contents, up to the end of what the reader has.
+     * Reads contents, up to the end of the input.
      *
-     * @param index how many elements were taken before
-     * @return how many have been taken now
+     * @param index the number of elements read before
+     * @return the number of elements read in total
      */
     int fill(Object made, StateReader from, int index) {
         return index;
     }
 
-    /** Carries out changes that were written for some keys, up to the end of what the reader has. */
+    /** Applies changes by key, up to the end of the input. */
     void change(Object made, StateReader from) {
         throw from.damaged("changes of a " + descriptor.name());
     }

@@ -15,12 +15,12 @@ final class Serializers {
 
     private Serializers() {}
 
-    /** The serializer of a class's objects; of those that cannot be saved, one that refuses them. */
+    /** Returns the serializer of a class. For a class that cannot be saved, that is a {@link RefusedSerializer}. */
     static Serializer of(Class<?> type) {
         return FORMS.get(type);
     }
 
-    /** The serializer of an object. */
+    /** Returns the serializer of an object. */
     static Serializer of(Object object) {
         return of(object.getClass()).of(object);
     }
@@ -75,7 +75,7 @@ final class Serializers {
                         + " StateCodec for it, or mark the field @Ephemeral";
     }
 
-    /** Whether every value of a declared type is written where it stands, whatever it is. */
+    /** Returns whether every value of a declared type is written inline. */
     static boolean isValue(Class<?> type) {
         return type.isPrimitive()
                 || type == String.class
@@ -85,12 +85,12 @@ final class Serializers {
                         && of(type).descriptor().kind().inline);
     }
 
-    /** Whether a value is written where it stands. */
+    /** Returns whether a value is written inline. */
     static boolean isInline(@Nullable Object value) {
         return value == null || of(value).descriptor().kind().inline;
     }
 
-    /** For the type of a field in class files; null if no class has it here. */
+    /** Returns the primitive class for a descriptor letter, or null for a reference type. */
     static @Nullable Class<?> primitive(char letter) {
         return switch (letter) {
             case 'Z' -> boolean.class;

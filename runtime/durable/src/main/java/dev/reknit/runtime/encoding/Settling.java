@@ -15,8 +15,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is done with the objects of a class when they have all that was saved: their collections and generic objects are held against the type
- * arguments that fields declare, which may have changed since, and their methods with {@link AfterRecovery} are called.
+ * The post-recovery step for the objects of one class. Checks their collections and generic objects against the
+ * declared type arguments, which may have changed since they were saved, and calls their {@link AfterRecovery} methods.
  *
  * @hidden Internal; not part of the API.
  */
@@ -80,7 +80,7 @@ public final class Settling {
                 && (Modifier.isTransient(field.getModifiers()) || field.isAnnotationPresent(Ephemeral.class));
     }
 
-    /** Empties the fields in which an object may keep its hash, and that are not saved; whether there was anything in them. */
+    /** Resets the unsaved integer fields, which may cache a hash code. Returns whether any of them was set. */
     boolean forgetNumbers(Object object) {
         boolean any = false;
         try {
@@ -95,7 +95,7 @@ public final class Settling {
         return any;
     }
 
-    /** One that is overridden is called once. */
+    /** Returns false for an overridden method, so that the override is called only once. */
     private boolean isLast(Method method) {
         return Modifier.isPrivate(method.getModifiers())
                 || methods.stream()
@@ -107,17 +107,17 @@ public final class Settling {
         return ALL.get(type);
     }
 
-    /** Whether its objects want to know that they came back. */
+    /** Returns whether the class has {@link AfterRecovery} methods. */
     boolean asks() {
         return !methods.isEmpty();
     }
 
     /**
-     * Gives the elements of collections the types that they are declared with today.
+     * Converts the elements of collections to their currently declared types.
      *
-     * @param constructed whether its constructor has set its final fields
-     * @return whether there were others
-     * @throws StateReadException if that is not possible
+     * @param constructed whether the object's own constructor has set its final fields
+     * @return whether any element was converted
+     * @throws StateReadException if an element cannot be converted
      */
     boolean convert(Object object, boolean constructed) {
         boolean converted = false;
@@ -148,7 +148,7 @@ public final class Settling {
         field.set(holder, value);
     }
 
-    /** Calls the methods that want to know that an object came back. */
+    /** Calls the {@link AfterRecovery} methods of an object. */
     public static void recovered(Object object) {
         for (Method each : of(object.getClass()).methods) {
             try {

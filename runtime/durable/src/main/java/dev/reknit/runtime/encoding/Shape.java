@@ -23,10 +23,10 @@ record Shape(String name, List<String> formerNames, List<Field> fields) {
     static final String CONSTANT = "reknit$state";
 
     /**
-     * A field.
+     * A saved field.
      *
      * @param type its descriptor, as in a class file
-     * @param isFinal whether an object gets it when it is made
+     * @param isFinal whether the field is assigned when the object is created
      */
     record Field(String name, String type, boolean isFinal, List<String> formerNames) {
         Field(String name, String type, boolean isFinal) {
@@ -48,7 +48,7 @@ record Shape(String name, List<String> formerNames, List<Field> fields) {
             return name.hashCode();
         }
 
-        /** The letter of a primitive type; {@code L} for all others. */
+        /** Returns the descriptor letter of a primitive type, or {@code L} for a reference type. */
         char letter() {
             char first = type.charAt(0);
             return first == '[' ? 'L' : first;
@@ -83,9 +83,9 @@ record Shape(String name, List<String> formerNames, List<Field> fields) {
     }
 
     /**
-     * The shape of a woven class, without its superclasses.
+     * Returns the shape of a woven class, without its superclasses.
      *
-     * @throws ReflectiveOperationException if it has none
+     * @throws ReflectiveOperationException if the class is not woven
      */
     static Shape of(Class<?> type) throws ReflectiveOperationException {
         OpenPackages.share(type);

@@ -4,9 +4,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of a graph that is read: for each its number, where its newest record stands, and, once it is made, the object. Found by
- * number in an open hash table, in which eight neighbours in number are neighbours in memory, and each eight are somewhere else. All in a row would be
- * found faster, but in a state that has lived long there are many rows, and where two of them meet, each search goes through a whole one.
+ * The objects of a graph that is being read. A slot has an object's number, the position of its newest record, and the
+ * object itself once it is created.
+ *
+ * <p>Slots are found by number in an open-addressing table that keeps each row of eight consecutive numbers adjacent,
+ * and scatters the rows. A fully sequential layout would be faster for new state, but long-lived state has many runs of
+ * numbers, and where two runs collide each lookup would probe a whole run.
  */
 final class Slots {
     private static final int FEWEST_BITS = 4;
@@ -14,23 +17,26 @@ final class Slots {
     private static final int ROW_BITS = 3;
     private static final int IN_ROW = (1 << ROW_BITS) - 1;
 
-    /** 2 to the power of 64, divided by the golden ratio: spreads numbers that rise by any step. */
+    /** 2^64 divided by the golden ratio, which spreads numbers evenly whatever their stride. */
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
     private int[] table = new int[1 << FEWEST_BITS];
 
-    /** What takes a row's hash to its place among the rows of the table. */
+    /** The right shift that turns a row's hash into its index among the rows. */
     private int shift = Long.SIZE - FEWEST_BITS + ROW_BITS;
 
     private long[] numbers = new long[FEWEST];
     private int count;
 
-    /** Where the record is: which part, and the place in it of what comes next: the fields, and when it is made, the other fields. */
+    /**
+     * The index of the byte array that has the record. {@link #places} has the read offset in it: first that of the
+     * final fields and, once the object is created, that of the other fields.
+     */
     int[] parts = new int[FEWEST];
 
     int[] places = new int[FEWEST];
 
-    /** Where the record's fields begin, for ever. */
+    /** The offset at which the record's fields begin. Unlike {@link #places}, it does not advance. */
     int[] starts = new int[FEWEST];
 
     int[] ends = new int[FEWEST];
@@ -54,7 +60,7 @@ final class Slots {
         return numbers[slot];
     }
 
-    /** The slot of a number; -1 if it has none. */
+    /** Returns the slot of a number, or -1 if it has none. */
     int find(long number) {
         int mask = table.length - 1;
         for (int at = place(number); ; at = (at + 1) & mask) {
@@ -65,13 +71,13 @@ final class Slots {
         }
     }
 
-    /** Where a number belongs in the table. */
+    /** Returns the preferred bucket of a number. */
     private int place(long number) {
         int row = (int) ((number >>> ROW_BITS) * SPREAD >>> shift);
         return (row << ROW_BITS) + ((int) number & IN_ROW);
     }
 
-    /** The slot of a number, which is made if it is not there. */
+    /** Returns the slot of a number, and creates it if necessary. */
     int of(long number) {
         int found = find(number);
         if (found >= 0) {

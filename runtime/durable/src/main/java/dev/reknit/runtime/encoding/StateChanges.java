@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what records change in the objects that a {@link StateTree} has already, in time proportional to the records.
- * New objects appear as references in these changes.
+ * Determines how records change the existing objects of a {@link StateTree}, in time proportional to the records. New
+ * objects appear as references in these changes.
  *
  * @hidden Internal; not part of the API.
  */
@@ -26,7 +26,7 @@ public final class StateChanges {
 
     /** The kinds of change. */
     public enum Operation {
-        /** A field, key or index has a value. */
+        /** A field, key or index was assigned a value. */
         SET,
         /** An element was inserted. */
         ADD,
@@ -55,9 +55,9 @@ public final class StateChanges {
     }
 
     /**
-     * Returns the changes by the records that an action gives to a tree.
+     * Returns the changes made by the records that an action passes to a tree.
      *
-     * @throws StateReadException if they are damaged
+     * @throws StateReadException if the records are corrupt
      */
     public static List<Change> of(StateTree tree, Runnable records) {
         StateChanges found = new StateChanges(tree);
@@ -71,7 +71,7 @@ public final class StateChanges {
         return found.changes;
     }
 
-    /** Takes an entry before it is applied. */
+    /** Receives an entry before it is applied. */
     void entry(int entrySlot, int type, ByteInput in) {
         slot = entrySlot;
         if (type == ClassTable.MORE || in.atEnd() || isSkipped()) {
@@ -100,7 +100,7 @@ public final class StateChanges {
         }
     }
 
-    /** Takes a splice of the current entry. */
+    /** Receives a splice of the current entry. */
     void splice(int index, ByteInput removed, ByteInput added) {
         if (isSkipped()) {
             return;
@@ -132,7 +132,7 @@ public final class StateChanges {
         return stored.stored(stored.slots().classes[slot]).descriptor;
     }
 
-    /** Returns whether the elements of a stored class are known by their values, not by their indexes. */
+    /** Returns whether the elements of a stored class are identified by value instead of by index. */
     public static boolean isSet(String type) {
         return type.endsWith("Set") && !type.equals("java.util.BitSet");
     }

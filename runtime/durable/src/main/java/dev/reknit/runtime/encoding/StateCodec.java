@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @apiNote SPI, for authors of extensions.
  */
 public interface StateCodec<T> {
-    /** The class, exactly: it is not used for subclasses. */
+    /** Returns the class. The codec is not used for its subclasses. */
     Class<T> type();
 
     /** Returns the name of the class in the store. It must never change. */
@@ -39,7 +39,7 @@ public interface StateCodec<T> {
     /**
      * Rebuilds a value from its parts.
      *
-     * @param version of the codec that wrote them
+     * @param version the version of the codec that wrote the parts
      */
     T value(List<@Nullable Object> parts, int version);
 }

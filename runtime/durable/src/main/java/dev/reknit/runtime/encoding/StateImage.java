@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A full checkpoint in memory, by which one object gets the state of another. To take it changes nothing of what is
- * known of the state. Immutable once taken.
+ * An immutable full checkpoint in memory, used to copy the state of one object to another. Taking an image does not
+ * affect change tracking.
  *
  * @hidden Internal; not part of the API.
  */
@@ -29,10 +29,10 @@ public final class StateImage {
     }
 
     /**
-     * Takes one. For whoever has the object's lock.
+     * Takes an image of an object. The caller holds the object's lock.
      *
-     * @param values to be taken along; they may be parts of the state, or refer to such
-     * @throws dev.reknit.StateCaptureException if something cannot be saved
+     * @param values additional values to copy; they may belong to the state, or refer to it
+     * @throws dev.reknit.StateCaptureException if a value cannot be saved
      */
     public static StateImage of(Object self, StateTypes types, @Nullable Object... values) {
         StateImage image = new StateImage(types);
@@ -52,7 +52,7 @@ public final class StateImage {
         return new GraphEncoding(table, sink, true);
     }
 
-    /** An object that can change and is in the states of both; null if there is none. */
+    /** Returns a mutable object that both states contain, or null if there is none. */
     public static @Nullable Object shared(Object one, Object other, StateTypes types) {
         Set<Object> parts = Collections.newSetFromMap(new IdentityHashMap<>());
         parts.addAll(partsOf(one, types));
@@ -68,7 +68,7 @@ public final class StateImage {
         return encoding.written();
     }
 
-    /** Whether an object itself can change, whatever it refers to. */
+    /** Returns whether an object is itself mutable, regardless of the objects that it refers to. */
     public static boolean canChange(Object part) {
         Serializer serializer = Serializers.of(part);
         Descriptor described = serializer.descriptor();
@@ -81,10 +81,10 @@ public final class StateImage {
     }
 
     /**
-     * Gives an object of the same class this state.
+     * Restores this state into an object of the same class.
      *
-     * @return the values that were taken along, with that object's parts in the places of the first one's
-     * @throws StateReadException if it cannot be filled; it may have a part of the state then
+     * @return copies of the additional values, which refer to the state of that object
+     * @throws StateReadException if the state cannot be restored; the object may then be partly filled
      */
     public @Nullable Object[] fill(Object self) {
         GraphDecoding decoding = new GraphDecoding(types);
@@ -93,12 +93,12 @@ public final class StateImage {
         return (Object[]) decoding.read(values);
     }
 
-    /** How large it is. */
+    /** Returns the size of the image in bytes. */
     public long bytes() {
         return parts.stream().mapToLong(each -> each.bytes.capacity()).sum();
     }
 
-    /** Whether another has the same bytes. Equal states may differ in them, by the order of hash tables. */
+    /** Returns whether another image has the same bytes. Equal states may differ through the order of hash tables. */
     public boolean isSame(StateImage other) {
         return parts.equals(other.parts);
     }

@@ -5,35 +5,36 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A piece of saved state as tools see it: by names, without classes.
+ * A node of saved state as tools see it: described by names, without loading classes.
  *
  * @hidden Internal; not part of the API.
  */
 public sealed interface StateNode {
     /**
-     * A value that is not looked into.
+     * A leaf value.
      *
-     * @param type the simple name, such as {@code int}, {@code String}, {@code Instant} or the name of an enum; {@code null} for null
-     * @param value a boxed number, truth value, character or text; for all others their text
+     * @param type the simple name, such as {@code int}, {@code String}, {@code Instant} or the name of an enum;
+     *     {@code "null"} for null
+     * @param value a boxed primitive or a string; for other types, the result of {@code toString}
      */
     record Value(String type, @Nullable Object value) implements StateNode {}
 
-    /** Stands for an object that has a number; {@link StateTree#node} shows it. */
+    /** A reference to a numbered object, which {@link StateTree#node} resolves. */
     record Reference(long number) implements StateNode {}
 
     /**
      * An object or a record.
      *
-     * @param number 0 for a record that has none
-     * @param type the name of the class in the store
-     * @param fields by name, those of superclasses first
+     * @param number 0 for an inline record
+     * @param type the stored name of the class
+     * @param fields the fields by name, those of superclasses first
      */
     record Fields(long number, String type, Map<String, StateNode> fields) implements StateNode {}
 
     /**
      * A list, set, queue or array.
      *
-     * @param fields what it has besides, such as a comparator
+     * @param fields its other properties, such as a comparator
      */
     record Elements(long number, String type, Map<String, StateNode> fields, List<StateNode> elements)
             implements StateNode {}

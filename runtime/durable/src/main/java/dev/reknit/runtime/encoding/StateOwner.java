@@ -4,20 +4,23 @@ import dev.reknit.runtime.state.CommitListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of an object that has a state of its own in a store. Others refer to it by its name and key, never with a copy of its state. Found with
- * its lock.
+ * Represents a durable object to the encoding. Other durable objects refer to it by class and key, and never contain a
+ * copy of its state. It is found through the object's lock.
  *
  * @hidden Internal; not part of the API.
  */
 public interface StateOwner extends CommitListener {
-    /** Whether an object is the one; a copy that was made without a constructor has its lock, too. */
+    /**
+     * Returns whether this represents the given object. A copy created without a constructor shares the lock, but is
+     * not durable.
+     */
     boolean isOf(Object object);
 
-    /** What tells it from the others of its class; null if it is the only one. */
+    /** Returns the key that distinguishes the object within its class; null for a singleton. */
     @Nullable
     String key();
 
-    /** Why it cannot be made from its key when there is no such object; null if it can. */
+    /** Returns why recovery could not create the object from its key; null if it could. */
     @Nullable
     String whyNotMade();
 }

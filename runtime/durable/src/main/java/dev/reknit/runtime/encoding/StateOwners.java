@@ -3,30 +3,31 @@ package dev.reknit.runtime.encoding;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds objects that have a state of their own, for those that refer to them.
+ * Resolves references to other durable objects.
  *
  * @hidden Internal; not part of the API.
  */
 public interface StateOwners {
-    /** For state that refers to none. */
+    /** For state that refers to no other durable object. */
     StateOwners NONE = (type, key) -> {
         throw new StateReadException(
                 "The saved state refers to a " + type.getName() + ", which is a separate durable object");
     };
 
     /**
-     * The object with a key, made by its constructor if there is none.
+     * Returns the object with a key, and constructs it if necessary.
      *
-     * @param key null if it is the only one of its class
-     * @throws StateReadException if it cannot be made
+     * @param key null for a singleton
+     * @throws StateReadException if the object cannot be created
      */
     Object find(Class<?> type, @Nullable String key);
 
-    /** A reference to an object is written, which recovery may have to make from its key. */
+    /** Called when a reference to an object is written, which recovery may have to create from its key. */
     default void referredTo(Object object) {}
 
     /**
-     * Whether an object takes over what an earlier version saved of it with one that refers to it: if it has no state yet. It counts as changed then.
+     * Returns whether an object adopts the copy of its state that an earlier version embedded in a referring object. It
+     * does so only if it has no stored state yet, and then counts as changed.
      */
     default boolean takesOver(Object object) {
         return false;

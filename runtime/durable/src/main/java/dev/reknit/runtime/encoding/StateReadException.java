@@ -4,8 +4,9 @@ import dev.reknit.FaultToleranceException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saved state could not be read: its bytes are damaged, or it does not fit the classes of today. The message names the class and field, what was
- * found, what is allowed, and the cure. Objects that were being filled may have a part of their contents.
+ * Thrown when saved state cannot be read, because its bytes are corrupt or do not match the current classes. The
+ * message names the class and field, the value found, the allowed values, and the remedy. Objects that were being
+ * restored may be partly filled.
  *
  * @hidden Internal; not part of the API.
  */

@@ -6,16 +6,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the values that a {@link StateWriter} took, in the order in which the class that asks has its fields today. For
- * one thread.
+ * Reads the values that a {@link StateWriter} wrote, in the current field order of the reading class. Not thread-safe.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class StateReader extends ByteInput {
-    /** Values within values; what we write does not come near it. */
+    /** The maximum nesting of inline values. Valid data stays far below it. */
     private static final int DEEPEST = 200;
 
-    /** So many elements are expected without a look at how much there is to read. */
+    /** A stored size up to this number is trusted without checking it against the length of the input. */
     private static final int FEW = 1 << 16;
 
     private final GraphDecoding graph;
@@ -23,10 +22,10 @@ public final class StateReader extends ByteInput {
     /** The class whose fields are read; null for none. */
     private @Nullable StoredClass stored;
 
-    /** Where its fields are if the class has changed; null if it has not. */
+    /** Maps the stored fields to the current ones if the class has changed; null otherwise. */
     private @Nullable ChangedFields changed;
 
-    /** Which object is being made; -1 for none. */
+    /** The slot of the object under construction; -1 for none. */
     private int slot = -1;
 
     private int depth;
@@ -37,7 +36,7 @@ public final class StateReader extends ByteInput {
         this.graph = graph;
     }
 
-    /** Where a reader was when it went to read something else. */
+    /** A saved position, to return to after reading another object. */
     record Place(
             byte[] bytes,
             int at,
@@ -71,7 +70,7 @@ public final class StateReader extends ByteInput {
         depth--;
     }
 
-    /** Begins with the fields of an object; what they look like today is known. */
+    /** Starts to read the fields of an object. The serializer of its class must already be resolved. */
     void begin(StoredClass type) {
         stored = type;
         FieldMapping route = type.route();
@@ -80,14 +79,14 @@ public final class StateReader extends ByteInput {
                 : new ChangedFields(type, route, this, graph.stored().scan());
     }
 
-    /** Goes on with the fields that are not final. */
+    /** Advances to the non-final fields. */
     void passFinalFields() {
         if (changed != null) {
             changed.passFinalFields();
         }
     }
 
-    /** Goes on behind the fields, where the contents begin. */
+    /** Advances past the fields, to the contents. */
     void passFields() {
         if (changed != null) {
             at = changed.end();
@@ -95,17 +94,17 @@ public final class StateReader extends ByteInput {
         }
     }
 
-    /** The version of the codec that wrote the value that is made. */
+    /** Returns the version of the codec that wrote the current value. */
     int version() {
         return stored == null ? 0 : stored.descriptor.version();
     }
 
-    /** Which fields of today that are not final have nothing here, by their places. */
+    /** Returns the indexes of the current non-final fields that were not stored. */
     int[] added() {
         return changed == null ? new int[0] : changed.added();
     }
 
-    /** Returns the places of today's final fields that were not stored. */
+    /** Returns the indexes of the current final fields that were not stored. */
     int[] addedFinals() {
         return changed == null ? new int[0] : changed.addedFinals();
     }
@@ -149,7 +148,8 @@ public final class StateReader extends ByteInput {
     }
 
     /**
-     * The object that is being made may be referred to from now on. Called by its constructor, before it takes its fields.
+     * Registers the object under construction, so that others can refer to it. Its constructor calls this before
+     * reading fields.
      */
     public void constructing(Object object) {
         graph.constructing(slot, object);
@@ -191,15 +191,15 @@ public final class StateReader extends ByteInput {
                 : changed.takeNumber(this).doubleValue();
     }
 
-    /** The object, made if need be. The caller casts it. */
+    /** Reads a reference, and creates its object if necessary. The caller casts the result. */
     public @Nullable Object takeReference() {
         return changed == null ? reference() : changed.take(this);
     }
 
     /**
-     * Takes a reference for a final field, and fills what the field refers to with the contents of what was saved.
+     * Reads the reference of a final field, and restores the saved contents into the field's existing object.
      *
-     * @param there what the field refers to
+     * @param there the value of the field
      */
     public void refill(@Nullable Object there) {
         if (changed != null && !changed.goToNext(this)) {
@@ -217,9 +217,9 @@ public final class StateReader extends ByteInput {
     }
 
     /**
-     * Takes a reference to an object for which the caller has one that is empty; it gets its contents later.
+     * Reads a reference, and binds it to an empty object from the caller, which is filled later.
      *
-     * @return that one, or the one that is there already
+     * @return that object, or the one that the reference is already bound to
      */
     Object takeInto(Object empty) {
         if (one() != Tag.OBJECT) {
@@ -228,12 +228,12 @@ public final class StateReader extends ByteInput {
         return graph.into(number(), empty);
     }
 
-    /** An object that has a state of its own. */
+    /** Returns another durable object. */
     Object owner(Class<?> type, @Nullable String key) {
         return graph.owners().find(type, key);
     }
 
-    /** Keeps the stored fields that no field of today takes. */
+    /** Preserves the stored fields that the current class no longer has. */
     void keepUnknown(Object owner) {
         if (changed != null) {
             changed.keepUnknown(owner, this);
@@ -247,7 +247,7 @@ public final class StateReader extends ByteInput {
         slot = -1;
     }
 
-    /** A value of a primitive type, boxed, or a reference. */
+    /** Reads a reference, or a primitive value in boxed form. */
     @Nullable
     Object boxed(char letter) {
         return switch (letter) {
@@ -263,7 +263,7 @@ public final class StateReader extends ByteInput {
         };
     }
 
-    /** The values of all fields of today; for those that were not stored, what a new object would have. */
+    /** Reads the values of all current fields. A field that was not stored gets its default value. */
     @Nullable
     Object[] takeAll(List<Shape.Field> today) {
         @Nullable Object[] values = new @Nullable Object[today.size()];
@@ -329,7 +329,7 @@ public final class StateReader extends ByteInput {
         return made;
     }
 
-    /** Takes a reference that has to be a text. */
+    /** Reads a reference that must be a string. */
     String takeText() {
         if (takeReference() instanceof String text) {
             return text;
@@ -337,27 +337,30 @@ public final class StateReader extends ByteInput {
         throw damaged("expected a string");
     }
 
-    /** The keys or components of what is being made are about to be used. */
+    /** Completes the keys or components of the object under construction, which is about to use them. */
     void finishParts() {
         graph.finishPartsOf(slot);
     }
 
-    /** The constructor of the record that is being made has these in the place of what it was given. */
+    /** Registers the components that the constructor of the current record has replaced with copies. */
     void copied(List<CopiedComponent> components) {
         graph.copied(components);
     }
 
-    /** As {@link GraphDecoding#foundEager}, of the record that is being made. */
+    /** Calls {@link GraphDecoding#foundEager} for the record under construction. */
     boolean foundEager() {
         return graph.foundEager(slot);
     }
 
-    /** How many elements are to be expected; never many more than there are bytes. */
+    /**
+     * Reads the expected number of elements, capped by the length of the input so that corrupt data cannot exhaust the
+     * heap.
+     */
     int takeSize() {
         return Math.max(0, Math.min(takeInt(), Math.max(FEW, graph.stored().size())));
     }
 
-    /** The same without taking it; 0 if what was saved does not begin with that. */
+    /** Like {@link #takeSize}, without advancing. Returns 0 if the stored fields do not begin with a size. */
     int peekSize() {
         StoredClass type = stored;
         if (changed != null
@@ -372,7 +375,7 @@ public final class StateReader extends ByteInput {
         return size;
     }
 
-    /** The length of an array. */
+    /** Reads the length of an array. */
     int takeLength() {
         int length = takeInt();
         if (length < 0 || length > graph.stored().size()) {
@@ -382,7 +385,9 @@ public final class StateReader extends ByteInput {
         return length;
     }
 
-    /** Whether the next element or key is an object that may not have its contents yet. */
+    /**
+     * Returns whether filling must be deferred, because the next element or key is an object that may be incomplete.
+     */
     boolean mustWait() {
         if (!graph.late().isNow() && bytes[at] == Tag.OBJECT) {
             waiting = true;

@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Reads the records of a graph without any of its classes, for tools that show or compare what is saved. Nothing of the application is loaded or run. For
- * one thread.
+ * Reads the records of a graph without its classes, for tools that display or compare saved state. No application code
+ * is loaded or run. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -20,10 +20,13 @@ public final class StateTree {
     private final GraphDecoding platform = new GraphDecoding(StateTypes.of(null, List.of()));
     private final StoredGraph stored = platform.stored();
 
-    /** Objects of the last call that are not in it: their numbers in the state, by those in the call. */
+    /**
+     * For the arguments of the last call that belong to the state: maps their numbers in the call to those in the
+     * state.
+     */
     private Map<Integer, Long> elsewhere = Map.of();
 
-    /** Creates one that knows nothing yet. */
+    /** Creates an empty tree. */
     public StateTree() {}
 
     StoredGraph stored() {
@@ -31,15 +34,15 @@ public final class StateTree {
     }
 
     /**
-     * Takes a record, of a full checkpoint first, then of those that build on it, the oldest first. Keeps the bytes.
+     * Adds a record: first those of a full checkpoint, then the increments, oldest first. The array is not copied.
      *
-     * @throws StateReadException if it is damaged
+     * @throws StateReadException if the record is corrupt
      */
     public void record(int type, byte[] bytes) {
         stored.record(type, bytes);
     }
 
-    /** The numbers of all objects, in the order in which they were written first; some may be referred to by none. */
+    /** Returns the numbers of all objects, in the order in which they were first written. Some may be unreachable. */
     public List<Long> numbers() {
         List<Long> numbers = new ArrayList<>();
         for (int i = 0; i < stored.slots().count(); i++) {
@@ -54,9 +57,9 @@ public final class StateTree {
     }
 
     /**
-     * Shows one object. What it refers to is shown by number.
+     * Returns one object. The objects that it refers to appear as numbers.
      *
-     * @throws StateReadException if there is none, or it is damaged
+     * @throws StateReadException if the object is missing or corrupt
      */
     public StateNode node(long number) {
         Long there = elsewhere.get((int) number);
@@ -114,18 +117,19 @@ public final class StateTree {
                                 && key.type().equals(key.value().getClass().getSimpleName()));
     }
 
-    @SuppressWarnings("unchecked") // The tree has compared them.
+    @SuppressWarnings("unchecked") // The keys were in a tree with natural ordering.
     private static int compare(StateNode one, StateNode other) {
         Comparable<Object> first = (Comparable<Object>) Objects.requireNonNull(((StateNode.Value) one).value());
         return first.compareTo(((StateNode.Value) other).value());
     }
 
     /**
-     * Reads the arguments of a call in the place of all objects before: what they refer to is {@link #node} until the next call. Keeps the bytes.
+     * Reads the arguments of a call, and discards all earlier objects. Until the next call, {@link #node} resolves the
+     * references in the arguments. The array is not copied.
      *
-     * @param call its parameters; a name that is there twice has a prime behind it the second time
-     * @param elsewhere objects of the state that are not written: their numbers there, by those in the call
-     * @throws StateReadException if it is damaged, or of classes that were not described
+     * @param call the parameters; a repeated name gets an apostrophe appended
+     * @param elsewhere for arguments that belong to the state, maps their numbers in the call to those in the state
+     * @throws StateReadException if the bytes are corrupt, or use a class that was not described
      */
     public Map<String, StateNode> arguments(byte[] bytes, CallShape call, Map<Integer, Long> elsewhere) {
         this.elsewhere = elsewhere;
@@ -181,7 +185,7 @@ public final class StateTree {
         }
     }
 
-    /** Numbers in arrays have all their bytes. */
+    /** Array elements have a fixed width, unlike the integers in fields. */
     private static StateNode raw(Contents contents, ByteInput in) {
         return switch (contents) {
             case INTS -> new StateNode.Value("int", in.four());
@@ -253,7 +257,7 @@ public final class StateTree {
         };
     }
 
-    /** A value of the platform, whose code is there. */
+    /** Reads a JDK value, whose class is available. */
     private StateNode simple(int at, ByteInput in) {
         in.at = at;
         Object value = platform.value(in);

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A class as it stands in what is read, and once it was looked up, how its objects are made today. */
+/** A class as it is described in the stored bytes and, once resolved, its current serializer. */
 final class StoredClass {
     /** For contents, which have no fields. */
     static final StoredClass NONE =
@@ -12,7 +12,7 @@ final class StoredClass {
 
     final Descriptor descriptor;
 
-    /** How many fields an object gets when it is made. */
+    /** The number of fields that are assigned when an object is created. */
     final int finals;
 
     private @Nullable Serializer serializer;
@@ -26,7 +26,7 @@ final class StoredClass {
         constants = new @Nullable Object[descriptor.constants().size()];
     }
 
-    /** The parameters of a call. */
+    /** Creates the pseudo-class that describes the parameters of a call. */
     StoredClass(Descriptor descriptor, Optional<FieldMapping> known) {
         this(descriptor);
         route = known.orElse(null);
@@ -41,7 +41,7 @@ final class StoredClass {
         return opaque;
     }
 
-    /** Whether the class is as it was; true if it was not needed. */
+    /** Returns whether the class is unchanged since it was stored. Also true if it was never resolved. */
     boolean isCurrent() {
         if (serializer instanceof FormSerializer || serializer instanceof FieldsSerializer) {
             return Serializers.of(serializer.type()).descriptor().equals(descriptor);
@@ -54,9 +54,9 @@ final class StoredClass {
     }
 
     /**
-     * How its objects are made.
+     * Returns the current serializer of the class.
      *
-     * @throws StateReadException if the class has changed too much
+     * @throws StateReadException if the class has changed incompatibly
      */
     Serializer serializer(StateTypes types) {
         Serializer known = serializer;
@@ -71,7 +71,7 @@ final class StoredClass {
         return known;
     }
 
-    /** The constant of an enum, by the place that its name has in the description. */
+    /** Returns an enum constant by the index of its name in the descriptor. */
     Object constant(int index, Serializer today, StateReader from) {
         @Nullable Object[] known = constants;
         if (index >= known.length) {
@@ -87,7 +87,9 @@ final class StoredClass {
         return known[index];
     }
 
-    /** How to get from the fields of then to those of today; null if they are the same. After {@link #serializer}. */
+    /**
+     * Returns the mapping from stored to current fields, or null if they are the same. Call {@link #serializer} first.
+     */
     @Nullable
     FieldMapping route() {
         return route;

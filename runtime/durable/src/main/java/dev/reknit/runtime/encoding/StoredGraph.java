@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The records of a graph: where each object stands, and what classes there are. Nothing is made of them here. For one thread. */
+/**
+ * An index of the records of a graph: the position of each object, and the stored classes. It creates no objects. Not
+ * thread-safe.
+ */
 final class StoredGraph {
-    /** Fewer bytes that nobody needs are not worth copying the others. */
+    /** The minimum number of obsolete bytes that justifies a compaction. */
     private static final long MOST_OUTDATED = 1 << 23;
 
     private static final int PART = 1 << 18;
@@ -26,7 +29,7 @@ final class StoredGraph {
     /** The slots with {@link EditEntries#STORED_KEYS} since their records. */
     private final BitSet byStoredKey = new BitSet();
 
-    /** The slots whose edits are not worked into their records yet. That is done when they are first read. */
+    /** The slots whose edits are not yet applied to their records. They are applied on the first read. */
     private final BitSet unresolved = new BitSet();
 
     private final Slots slots = new Slots();
@@ -35,22 +38,22 @@ final class StoredGraph {
     private long size;
     private boolean hasEdits;
 
-    /** How many bytes the parts have, and how many of these are of records that newer ones have replaced. */
+    /** The total length of {@link #parts}. Of these bytes, {@link #outdated} belong to superseded records. */
     private long held;
 
     private long outdated;
 
-    /** Of a record that was too long to be written as one. */
+    /** The leading chunks of a record that was too long to be written in one piece. */
     private ByteArrayOutputStream beginning = new ByteArrayOutputStream();
 
-    /** More of an object's contents, or changes of it. */
+    /** A continuation of an object's contents, or a set of changes to them. */
     record Piece(int kind, int part, int from, int to) {}
 
     /**
-     * Takes a record. Keeps the bytes.
+     * Adds a record. The array is not copied.
      *
-     * @param type as {@link RecordSink} has it
-     * @throws StateReadException if it is damaged
+     * @param type a record type of {@link RecordSink}
+     * @throws StateReadException if the record is corrupt
      */
     void record(int type, byte[] bytes) {
         ByteInput in = new ByteInput(bytes, 0, bytes.length);
@@ -174,7 +177,7 @@ final class StoredGraph {
         return byStoredKey.get(slot) ? -1 : length;
     }
 
-    /** Returns a copy of those bytes. */
+    /** Returns a copy of an object's record with its contents. */
     byte[] body(int slot) {
         ByteBuffer body = ByteBuffer.allocate(Math.toIntExact(bodyLength(slot)));
         body.put(parts.get(slots.parts[slot]), slots.starts[slot], slots.ends[slot] - slots.starts[slot]);
@@ -242,7 +245,7 @@ final class StoredGraph {
         return parts.size() - 1;
     }
 
-    /** Shows each entry to an observer before it is applied; null ends that. */
+    /** Passes each entry to an observer before it is applied. Null removes the observer. */
     void observe(@Nullable StateChanges changes) {
         observer = changes;
     }
@@ -270,7 +273,7 @@ final class StoredGraph {
         }
     }
 
-    /** Keeps only the newest records: a log may have a long list many thousand times. */
+    /** Drops the superseded records. A journal may contain thousands of versions of one long list. */
     private void compact() {
         List<byte[]> before = List.copyOf(parts);
         parts.clear();
@@ -287,7 +290,7 @@ final class StoredGraph {
         outdated = 0;
     }
 
-    /** Copies pieces of former parts into new ones, one behind the other. */
+    /** Copies pieces from the old arrays into new ones, without gaps. */
     private final class Packer {
         private final List<byte[]> from;
         private byte[] last = new byte[0];
@@ -310,7 +313,7 @@ final class StoredGraph {
         }
     }
 
-    /** Forgets all objects, and takes those that stand in some bytes. */
+    /** Replaces all objects with those in the given bytes. The classes are kept. */
     void only(byte[] bytes, ByteInput objects) {
         parts.clear();
         parts.add(bytes);
@@ -342,7 +345,7 @@ final class StoredGraph {
         return new ByteInput(new byte[0], 0, 0).damaged(found);
     }
 
-    /** The slot of an object that is referred to. */
+    /** Returns the slot of a referenced object, which must exist. */
     int slot(long number) {
         int slot = slots.find(number);
         if (slot < 0) {
@@ -368,7 +371,7 @@ final class StoredGraph {
         return parts.get(index);
     }
 
-    /** What an object's newest record has; begins with its fields. */
+    /** Returns an input over the newest record of an object, at the next unread field. */
     ByteInput input(int slot) {
         resolve(slot);
         return new ByteInput(parts.get(slots.parts[slot]), slots.places[slot], slots.ends[slot]);
@@ -378,7 +381,7 @@ final class StoredGraph {
         return new ByteInput(parts.get(piece.part), piece.from, piece.to);
     }
 
-    /** What was written about an object after its newest record, in order. */
+    /** Returns the continuations and changes that follow an object's newest record, in order. */
     List<Piece> pieces(int slot) {
         resolve(slot);
         return pieces.isEmpty() ? List.of() : pieces.getOrDefault(slot, List.of());
@@ -388,12 +391,12 @@ final class StoredGraph {
         return scan;
     }
 
-    /** How many bytes are in memory. */
+    /** Returns the number of bytes held in memory. */
     long held() {
         return held;
     }
 
-    /** How many bytes the objects take together. */
+    /** Returns the total length of the object records. */
     int size() {
         return (int) Math.min(Integer.MAX_VALUE - 16, size);
     }

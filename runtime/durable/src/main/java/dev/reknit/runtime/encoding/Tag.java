@@ -7,10 +7,10 @@ final class Tag {
     /** The number of an object follows. */
     static final int OBJECT = 1;
 
-    /** How many characters, then a byte for each. */
+    /** The number of characters follows, then one byte for each. */
     static final int LATIN = 2;
 
-    /** How many characters, then two bytes for each. */
+    /** The number of characters follows, then two bytes for each. */
     static final int WIDE = 3;
 
     static final int FALSE = 4;
@@ -23,7 +23,7 @@ final class Tag {
     static final int FLOAT = 11;
     static final int DOUBLE = 12;
 
-    /** The number of a class, then what its kind says. */
+    /** The number of a class follows, then the value as its {@link Kind} defines. */
     static final int VALUE = 13;
 
     private Tag() {}

@@ -66,7 +66,8 @@ final class Times {
                     to.putInt(value.getMonthValue());
                 },
                 from -> YearMonth.of(from.takeInt(), from.takeInt()));
-        // The rules of a zone may be others when it is read: what people have agreed upon is the local time.
+        // Zone rules may change before the value is read. The local time is preserved, since appointments are made in
+        // it.
         add(
                 ZonedDateTime.class,
                 "=day J\n=nanos J\n=zone Ljava/time/ZoneId;\n=offset I",

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes what single objects hold as it would stand in a checkpoint, to be compared with what stands there. Nothing gets a number by that, and
- * nobody takes what was written. For one thread.
+ * A scratch encoder that encodes single objects as a checkpoint would, in order to compare them with their saved bytes.
+ * It assigns no numbers, and its output is never stored. Not thread-safe.
  */
 final class TrialEncoding {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -24,7 +24,7 @@ final class TrialEncoding {
     private final Numbers numbers;
     private StateWriter to;
 
-    /** Takes what is referred to; null if nobody asks. */
+    /** Receives the referenced objects; null if they are not needed. */
     private @Nullable Consumer<Object> held;
 
     private boolean byIdentity;
@@ -48,7 +48,7 @@ final class TrialEncoding {
         to = new StateWriter(classes, numbers);
     }
 
-    /** Writes an object; false if it cannot be saved. */
+    /** Encodes an object. Returns false if the object cannot be saved. */
     boolean write(Object object) {
         return test(object, (it, writer) -> {
             Serializers.of(it).write(it, writer);
@@ -61,7 +61,7 @@ final class TrialEncoding {
         return test(test, Predicate::test);
     }
 
-    /** Appends what was written to another writer. */
+    /** Appends the encoded bytes to another writer. */
     void copyTo(StateWriter other) {
         other.putBytes(to.bytes(), 0, to.length());
     }
@@ -82,7 +82,7 @@ final class TrialEncoding {
         }
     }
 
-    /** The same with identity hashes in the place of numbers. */
+    /** Like {@link #write(Object)}, with identity hashes in place of object numbers. */
     boolean writeByIdentity(Object object) {
         byIdentity = true;
         try {
@@ -92,7 +92,7 @@ final class TrialEncoding {
         }
     }
 
-    /** The same with numbers, which gives those that it refers to meanwhile. */
+    /** Like {@link #write(Object)}, and passes each referenced object to a consumer. */
     boolean write(Object object, Consumer<Object> referred) {
         held = referred;
         try {
@@ -102,26 +102,26 @@ final class TrialEncoding {
         }
     }
 
-    /** Gives the objects that an object refers to, and that do not stand in its place. */
+    /** Passes the objects that a holder refers to, except inline values, to a consumer. */
     void forEachHeld(Object holder, Consumer<Object> to) {
         List<Object> all = new ArrayList<>();
         boolean unused = write(holder, all::add);
         all.forEach(to);
     }
 
-    /** How many bytes were written. */
+    /** Returns the number of encoded bytes. */
     int length() {
         return to.length();
     }
 
-    /** Whether some bytes are those that were written, from a place on. */
+    /** Returns whether a range of bytes equals the encoded bytes at an offset. */
     boolean hasAt(int place, byte[] bytes, int from, int end) {
         int length = end - from;
         return place + length <= to.length()
                 && java.util.Arrays.equals(to.bytes(), place, place + length, bytes, from, end);
     }
 
-    /** A hash of what was written; never 0. */
+    /** Returns a fingerprint of the encoded bytes, which is never 0. */
     long print() {
         byte[] bytes = to.bytes();
         int length = to.length();

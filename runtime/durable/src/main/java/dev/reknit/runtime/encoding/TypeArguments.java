@@ -17,14 +17,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses objects of the application's generic classes that were saved with other type arguments than they are declared with, as a {@code Box<Integer>}
- * in a field for a {@code Box<Long>}. All values of a declaration have changed alike, so it looks at the nearest ones only.
+ * Rejects objects of the application's generic classes that were saved with different type arguments than they are now
+ * declared with, such as a {@code Box<Integer>} in a {@code Box<Long>} field. A changed declaration affects all its
+ * values alike, so only a few values near the field are checked.
  */
 final class TypeArguments {
     private static final int MOST_OBJECTS = 32;
     private static final int MOST_ELEMENTS = 4;
 
-    /** Of an array or a collection, most of which may be empty. */
+    /** The maximum number of elements visited in an array or collection, most of which may be null. */
     private static final int MOST_PLACES = 1 << 10;
 
     /** The saved fields of a class whose types have arguments or are variables. */
@@ -54,7 +55,7 @@ final class TypeArguments {
         this.variable = variable;
     }
 
-    /** The fields of a class that need it, with their types. */
+    /** Returns the fields of a class that need this check, with their resolved types. */
     static Map<Field, ResolvedType> of(Class<?> type) {
         List<Field> fields = GENERIC.get(type);
         if (fields.isEmpty()) {
@@ -72,7 +73,10 @@ final class TypeArguments {
         return checked;
     }
 
-    /** Whether there is something to tell by; what is not within a class of the application, {@link ElementTypes} has seen. */
+    /**
+     * Returns whether a type has an argument that can be checked. {@link ElementTypes} covers those outside of
+     * application classes.
+     */
     private static boolean hasFinalArgument(ResolvedType type, boolean within) {
         boolean below = within || !isOfPlatform(type.raw());
         return (within && isFinalOfPlatform(type.raw()))
@@ -83,15 +87,18 @@ final class TypeArguments {
         return type.getClassLoader() == null;
     }
 
-    /** Others say nothing: containers keep markers of their own among their elements, and elements in an {@code Object[]}. */
+    /**
+     * Only final JDK classes are conclusive: containers may store their own markers among the elements, and use
+     * {@code Object[]}.
+     */
     private static boolean isFinalOfPlatform(Class<?> type) {
         return isOfPlatform(type) && !type.isArray() && Modifier.isFinal(type.getModifiers());
     }
 
     /**
-     * Looks at what a field or parameter has.
+     * Checks the value of a field or parameter.
      *
-     * @throws StateReadException if that is of other types
+     * @throws StateReadException if it has different type arguments
      */
     static void check(Variable variable, ResolvedType declared, @Nullable Object value) {
         TypeArguments check = new TypeArguments(variable);

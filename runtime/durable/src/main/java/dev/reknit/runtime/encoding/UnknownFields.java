@@ -10,8 +10,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was saved for fields that an object's class has no more, kept for as long as the object lives and written with it again. So a version of the
- * application that does not know a field does not lose it for one that does. Safe for use by several threads.
+ * The saved values of fields that an object's class no longer has. They are kept as long as the object lives, and are
+ * saved with it again, so that a version of the application without a field preserves it for a version that has it.
+ * Thread-safe.
  */
 final class UnknownFields {
     private static final class Retained {
@@ -22,7 +23,7 @@ final class UnknownFields {
 
     private static final Map<Key, Serializer> FORMS = new ConcurrentHashMap<>();
 
-    /** Spares all others the look-up. */
+    /** Whether any object has unknown fields. If not, the lookup is skipped. */
     private static volatile boolean any;
 
     /** The look-up allocates, so classes that never had such fields skip it too. */
@@ -52,7 +53,7 @@ final class UnknownFields {
         Retained.CACHE.put(object, new UnknownFields(fields, values));
     }
 
-    /** The serializer of an object: that of its class, or if something is kept for it, one that writes that, too. */
+    /** Returns the serializer for an object: that of its class, or an extended one if the object has unknown fields. */
     static Serializer serializer(Serializer serializer, Object object) {
         if (!any || !AFFECTED.get(object.getClass()).get()) {
             return serializer;
@@ -61,7 +62,7 @@ final class UnknownFields {
         return kept == null ? serializer : FORMS.computeIfAbsent(new Key(serializer, kept.fields), Extended::new);
     }
 
-    /** Of a class with fields that it has no more, behind its own. */
+    /** Writes the fields of a class, followed by the unknown ones. */
     private static final class Extended extends Serializer {
         private final Serializer serializer;
 
@@ -70,7 +71,10 @@ final class UnknownFields {
             serializer = key.serializer;
         }
 
-        /** The kept fields follow in levels of their own, named as their classes were, so that those find them again. */
+        /**
+         * Appends the unknown fields as extra levels with their former class names, so that versions with those fields
+         * find them.
+         */
         private static Descriptor extend(Descriptor own, List<Kept> more) {
             List<Shape> levels = new ArrayList<>(own.levels());
             for (Kept each : more) {

@@ -5,15 +5,18 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An object of a class that is not there any more, kept so that it can be written again. Only fields that are not there any more lead to it. */
+/**
+ * An object of a class that no longer exists, preserved so that it can be saved again. It is reachable only through
+ * removed fields.
+ */
 final class UnknownObject {
     final UnknownSerializer serializer;
     final @Nullable Object[] fields;
 
-    /** References; keys and values in turn. */
+    /** The elements; for a map, alternating keys and values. */
     final List<@Nullable Object> contents = new ArrayList<>();
 
-    /** The place of an enum constant in its description. */
+    /** For an enum constant, its index in the descriptor. */
     int constant;
 
     UnknownObject(UnknownSerializer serializer, int fields) {

@@ -32,7 +32,7 @@ final class UnknownParts {
         unknown.clear();
     }
 
-    /** Returns whether the object in a slot is one of them. */
+    /** Returns whether the object in a slot cannot be created. */
     boolean contains(int start) {
         if (!decided.get(start)) {
             decide(start);
@@ -40,7 +40,7 @@ final class UnknownParts {
         return unknown.get(start);
     }
 
-    /** Returns whether the value that begins at the input's position, behind its class, is one of them. */
+    /** Returns whether an inline value cannot be created. The input is positioned after the value's class number. */
     boolean containsValue(StoredClass type, ByteInput at) {
         List<Integer> targets = new ArrayList<>();
         return isUnknown(type, new ByteInput(at.bytes, at.at, at.end), targets)

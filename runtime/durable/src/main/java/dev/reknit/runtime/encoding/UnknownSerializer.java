@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The serializer of a class that is not there any more: as it stands in what was read. */
+/** The serializer of a class that no longer exists. It follows the stored descriptor. */
 final class UnknownSerializer extends Serializer {
-    /** For any class; asked for the serializer of an object only. */
+    /** The placeholder for the class {@link UnknownObject}. Only its method {@link #of(Object)} is used. */
     static final Serializer ANY =
             new UnknownSerializer(Descriptor.of(Kind.OBJECT, List.of(new Shape("", List.of(), List.of()))));
 

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies and compares arguments and results by their encoding. For one thread at a time.
+ * Copies and compares arguments and results through their encoding. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -23,13 +23,13 @@ public final class ValueCopier {
     private final CallDecoding decoding;
     private int described;
 
-    /** Creates one for objects of some classes. */
+    /** Creates a copier for objects of the given types. */
     public ValueCopier(StateTypes types) {
         classes.allow(types);
         decoding = new CallDecoding(types);
     }
 
-    /** Whether something is as good as a copy of it. */
+    /** Returns whether a value is immutable, and so needs no copy. */
     public static boolean isValue(@Nullable Object value) {
         return value instanceof String
                 || value instanceof Long
@@ -38,10 +38,10 @@ public final class ValueCopier {
     }
 
     /**
-     * Encodes a value with all that it refers to.
+     * Encodes a value and all objects reachable from it.
      *
-     * @param leftOut objects that are not looked into; bytes that lack one cannot be decoded
-     * @return null if it cannot be saved
+     * @param leftOut selects objects to omit; an encoding that omits one cannot be decoded
+     * @return null if the value cannot be saved
      */
     public byte @Nullable [] encode(@Nullable Object value, Predicate<Object> leftOut) {
         try {
@@ -53,7 +53,7 @@ public final class ValueCopier {
         }
     }
 
-    /** A copy of what was encoded. */
+    /** Returns a copy of the encoded value. */
     public @Nullable Object decode(byte[] bytes) {
         if (described < classes.size()) {
             decoding.classes(classes.describe(described));
@@ -62,7 +62,10 @@ public final class ValueCopier {
         return decoding.arguments(bytes, 0, bytes.length, VALUE, VALUE, Map.of())[0];
     }
 
-    /** Whether two objects that are not equal hold the same. What can be neither saved nor compared, such as a stream, is taken to. */
+    /**
+     * Returns whether two unequal objects have the same contents. Objects that can be neither encoded nor compared,
+     * such as streams, count as alike.
+     */
     public boolean areAlike(Object one, Object other) {
         byte[] first = encode(one, any -> false);
         byte[] second = encode(other, any -> false);

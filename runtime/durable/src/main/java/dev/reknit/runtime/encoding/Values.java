@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** The serializers of the platform's values, but for those of {@link Times}. */
+/** The serializers of JDK value types, except those in {@link Times}. */
 final class Values {
     static final Map<Class<?>, Serializer> ALL = new HashMap<>();
 
@@ -144,12 +144,12 @@ final class Values {
         return empty;
     }
 
-    /** A class with a tag of its own. */
+    /** Registers a class that has its own {@link Tag}. */
     private static <T> void box(Class<T> type, BiConsumer<T, StateWriter> put) {
         ALL.put(type, new BoxSerializer<>(type, put));
     }
 
-    /** As a text of one byte for each character, which takes a fraction of the time that decimal digits take. */
+    /** Writes the two's-complement bytes as a Latin-1 string, which is much faster than decimal digits. */
     private static void putWhole(BigInteger value, StateWriter to) {
         to.putText(new String(value.toByteArray(), StandardCharsets.ISO_8859_1));
     }
@@ -158,7 +158,7 @@ final class Values {
         return new BigInteger(from.takeText().getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** A tag has all, but for a few locales that it replaces by others. */
+    /** The language tag identifies most locales, but maps a few to different ones. */
     private static Locale locale(String language, String country, String variant, String tag) {
         Locale tagged = Locale.forLanguageTag(tag);
         return tagged.getLanguage().equals(language)
@@ -168,7 +168,7 @@ final class Values {
                 : new Locale(language, country, variant);
     }
 
-    /** A class whose objects are what their text says. */
+    /** Registers a class that is saved through {@code toString}, and parsed on recovery. */
     static <T> void text(Map<Class<?>, Serializer> all, Class<?> type, String name, Function<String, T> parse) {
         all.put(
                 type,

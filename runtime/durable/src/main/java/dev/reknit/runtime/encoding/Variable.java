@@ -4,9 +4,9 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Parameter;
 
 /**
- * A field or a parameter, for the message that its value was saved with other type arguments.
+ * A field or parameter, for the message that its value was saved with different type arguments.
  *
- * @param cure a sentence
+ * @param cure the remedy, as a sentence
  */
 record Variable(String name, String cure) {
     static Variable of(Field field) {

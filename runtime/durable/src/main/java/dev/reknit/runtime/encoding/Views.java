@@ -24,8 +24,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The serializers of what shows a collection or map and has no contents of its own, such as {@link Collections#unmodifiableList}. Written is a reference to what
- * is shown, so that afterwards the one still follows the other.
+ * The serializers of views, such as {@link Collections#unmodifiableList}, which have no contents of their own. A view
+ * is saved as a reference to its backing collection, so that it still reflects that collection after recovery.
  */
 final class Views extends Serializer {
     static final Map<Class<?>, Serializer> ALL = new HashMap<>();
@@ -34,7 +34,7 @@ final class Views extends Serializer {
     private static final TreeSet<Object> SET = new TreeSet<>();
 
     static {
-        // Of the more general first: where a class is the same, the more special stays.
+        // General views come first, so that a more specific one wins if both have the same class.
         Views.<Collection<Object>>add("unmodifiableCollection", Collections::unmodifiableCollection, new ArrayList<>());
         Views.<List<Object>>add(
                 "unmodifiableList", Collections::unmodifiableList, new ArrayList<>(), new LinkedList<>());
@@ -55,7 +55,7 @@ final class Views extends Serializer {
         Views.<NavigableMap<Object, Object>>add("synchronizedNavigableMap", Collections::synchronizedNavigableMap, MAP);
         Views.<Map<Object, Boolean>>add("newSetFromMap", Collections::newSetFromMap, new HashMap<>());
         Views.<Deque<Object>>add("asLifoQueue", Collections::asLifoQueue, new ArrayDeque<>());
-        // Has a class of its own, and is one of those to its user.
+        // The empty sorted collections have their own classes, but behave as unmodifiable views.
         ALL.put(
                 Collections.emptySortedSet().getClass(),
                 ALL.get(Collections.unmodifiableNavigableSet(SET).getClass()));
@@ -93,7 +93,7 @@ final class Views extends Serializer {
         }
     }
 
-    @SuppressWarnings("unchecked") // What does not fit its view is refused by who reads.
+    @SuppressWarnings("unchecked") // The decoder reports a backing collection of the wrong type.
     private static <T> T taken(StateReader from) {
         Object taken = from.takeReference();
         if (taken == null) {
@@ -102,7 +102,7 @@ final class Views extends Serializer {
         return (T) taken;
     }
 
-    /** A method that Java 17 does not have. */
+    /** Registers a view whose factory method does not exist in Java 17. */
     private static void later(String name, Object sample) {
         Method method = Stream.of(Collections.class.getMethods())
                 .filter(each -> each.getName().equals(name))

@@ -21,56 +21,64 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash of the values that a call writes, which is the same when the call does the same in another process. For whoever has the lock of the state.
+ * A hash of the values that a journaled call writes. It is equal in another process if the call is deterministic. The
+ * caller holds the lock of the state.
  *
- * <p>It has the fields of the objects that were changed, or of copied ones how they were, the elements that arrays of the state got, what its changed dates and
- * builders of texts hold, and what collections were given. It follows
- * what is new there through woven objects, records and unmodifiable collections, three woven objects far. It is a sum, so that neither the order of a hash
- * table counts, nor the names of fields, nor a field that was added and is 0.
+ * <p>The hash covers the fields of changed objects (for copied objects, the difference from the copy), the elements
+ * assigned to arrays of the state, the contents of changed dates and string builders, and the values added to
+ * collections. It follows new objects through woven objects, records and unmodifiable collections, up to three woven
+ * objects deep. It is a sum, so it does not depend on the order of hash tables, on field names, or on an added field
+ * whose value is 0.
  *
- * <p>A false alarm would keep a program from starting, so the hash says when it cannot tell. It is {@linkplain #UNKNOWN unknown} if the call has met
- * a part of another state, or more than {@value #MOST} values. It also has the number of writes that were told. That is another where only one of two
- * processes has a collection that tells of them, or a checkpoint with the array; nothing is compared then. Of a call that is run again,
- * it also says whether it has {@linkplain #isWhole all} that was written.
+ * <p>A false mismatch would prevent the application from starting, so the hash can be inconclusive. It is
+ * {@linkplain #UNKNOWN unknown} if the call touched an object of another state, or more than {@value #MOST} values. It
+ * also includes the number of reported writes. That number differs if only one of two processes has a tracked
+ * collection, or a checkpoint with an array, and such hashes are not compared. For a replayed call, {@link #isWhole}
+ * says whether the hash covers all writes.
  *
  * @hidden Internal; not part of the API.
  */
 public final class WrittenHash implements WrittenValues {
-    /** In the place of a hash. */
+    /** The value of an inconclusive hash. */
     public static final long UNKNOWN = 0;
 
-    /** How many bits a hash has: those of the values, and below them those of the count. */
+    /** The width of a hash in bits. The upper bits hash the values, and the lower ones hold the write count. */
     public static final int BITS = 40;
 
     private static final int COUNT_BITS = 16;
     private static final long COUNT = (1L << COUNT_BITS) - 1;
 
-    /** What the write of an element counts, so that one less of these and one more of a collection do not make the same count. */
+    /**
+     * The weight of an array write in the count. Each kind of write has its own weight, so that they do not cancel out.
+     */
     private static final int OF_ARRAY = 251;
 
-    /** The same for what is looked at in the end. */
+    /** The weight of an object that is hashed at the end of the call. */
     private static final int OF_LATER = 2;
 
-    /** The same for an object that was copied. */
+    /** The weight of a copied object. */
     private static final int OF_COPIED = 4_099;
 
-    /** Counts once if fields were copied, which another way of weaving may log. */
+    /** Added once if any fields were copied, since another weaving mode may record them in the undo log instead. */
     private static final int OF_COPIED_FIELDS = 16_411;
 
-    /** What a copied field counts whose object no checkpoint has: the call may have made it, and another process may not copy it then. */
+    /**
+     * The weight of a copied field of an unsaved object. The call may have created the object, in which case another
+     * process may not copy it.
+     */
     private static final int OF_UNSAVED_FIELD = 1_021;
 
     private static final int MOST = 10_000;
 
-    /** What a step into a woven object takes of the depth; one into something immutable takes 1. */
+    /** The depth that entering a woven object consumes. Entering an immutable object consumes 1. */
     private static final int STEP = 3;
 
     private static final int DEPTH = 3 * STEP;
 
-    /** With more elements, an unmodifiable collection is taken to be an old one. */
+    /** A larger unmodifiable collection is assumed to predate the call, and its elements are not hashed. */
     private static final int MOST_ELEMENTS = 32;
 
-    /** The same for one that a stream or a library has made. */
+    /** The same limit for a plain collection, such as one from a stream or a library. */
     private static final int MOST_ELEMENTS_OF_PLAIN = 256;
 
     private static final Set<Class<?>> ATOMICS = Set.of(AtomicInteger.class, AtomicLong.class, AtomicReference.class);
@@ -80,13 +88,16 @@ public final class WrittenHash implements WrittenValues {
     private final ObjectTable table;
     private final FieldSum fields;
 
-    /** What collections were given, and the call may still change: it counts as it is in the end, when copied collections are looked at, too. */
+    /**
+     * The objects added to collections, which the call may still change. They are hashed at the end of the call, like
+     * copied collections.
+     */
     private final List<Object> later = new ArrayList<>();
 
     private long sum;
     private int writes;
 
-    /** How many more values are looked at; negative if the hash is unknown. */
+    /** The remaining budget of values; negative if the hash is unknown. */
     private int left;
 
     private boolean whole;
@@ -104,20 +115,20 @@ public final class WrittenHash implements WrittenValues {
         return table;
     }
 
-    /** Whether two hashes of a call say that it has written other values. */
+    /** Returns whether two hashes of a call prove that it wrote different values. */
     public static boolean differ(long one, long other) {
         return areComparable(one, other) && one != other;
     }
 
-    /** Whether they could say so. */
+    /** Returns whether both hashes are known and have the same write count. */
     public static boolean areComparable(long one, long other) {
         return one != UNKNOWN && other != UNKNOWN && (one & COUNT) == (other & COUNT);
     }
 
     /**
-     * Another call begins.
+     * Starts the hash of a new call.
      *
-     * @param again whether it is run again; of others, nobody asks {@link #isWhole}, which takes time to find out
+     * @param again whether the call is replayed; only then is {@link #isWhole} computed, which takes time
      */
     public void begin(boolean again) {
         end();
@@ -128,14 +139,14 @@ public final class WrittenHash implements WrittenValues {
         left = MOST;
     }
 
-    /** Nobody asks for the {@link #value} of the call: lets go of its objects. */
+    /** Releases the objects of a call whose {@link #value} is not needed. */
     public void end() {
         if (!later.isEmpty()) {
             later.clear();
         }
     }
 
-    /** The hash of what was told since the call began. */
+    /** Returns the hash of the writes reported since {@link #begin}. */
     public long value() {
         for (int i = 0; i < later.size(); i++) {
             add(--left < 0 ? 0 : ofObject(later.get(i), DEPTH), OF_LATER);
@@ -146,7 +157,10 @@ public final class WrittenHash implements WrittenValues {
                 : (Digest.mix(1, sum) >>> (Long.SIZE - BITS + COUNT_BITS) | 1) << COUNT_BITS | (writes & COUNT);
     }
 
-    /** Once the {@link #value} was asked for, it is also about all that is new behind what was told. */
+    /**
+     * Returns whether the hash covers all writes. After {@link #value}, that includes the new objects reachable from
+     * them.
+     */
     @Override
     public boolean isWhole() {
         return whole;
@@ -157,21 +171,27 @@ public final class WrittenHash implements WrittenValues {
         whole = false;
     }
 
-    /** The same values may go to other objects then, and the sum would not show it. */
+    /**
+     * The call iterated in an unspecified order. It may assign the same values to different objects, which a sum does
+     * not show.
+     */
     @Override
     public void metUnsteadyOrder() {
         whole = false;
         unsteadyOrder = true;
     }
 
-    /** Whether a call has {@linkplain #metUnsteadyOrder met such an order} since this was last asked. */
+    /** Returns whether {@link #metUnsteadyOrder} was called since the last call of this method. */
     public boolean takeUnsteadyOrder() {
         boolean met = unsteadyOrder;
         unsteadyOrder = false;
         return met;
     }
 
-    /** What an object holds does not count. It need not if a checkpoint has it, or it tells of its changes itself. */
+    /**
+     * Skips the contents of an object. The hash remains complete if a checkpoint has the object, or it reports its own
+     * changes.
+     */
     private void passOver(Object value) {
         if (whole && !Digest.tells(value) && !(value instanceof TrackedCollection) && !table.isKnown(value)) {
             whole = false;
@@ -190,7 +210,7 @@ public final class WrittenHash implements WrittenValues {
         }
     }
 
-    /** With what an iteration order decides, the same values may go to other keys. */
+    /** Hashes a value together with its key, since iteration order may assign the same values to different keys. */
     @Override
     public void mapped(@Nullable Object key, @Nullable Object value) {
         given(value);
@@ -207,13 +227,13 @@ public final class WrittenHash implements WrittenValues {
         }
     }
 
-    /** Others may be made for a moment, such as those of a message for the log. */
+    /** Only arrays of the state count. Others may be temporary, such as the arguments of a log message. */
     @Override
     public boolean follows(Object array) {
         return left >= 0 && table.isKnown(array);
     }
 
-    /** Not what is made for several threads: nobody can tell who has changed that. */
+    /** Excludes concurrent classes, whose changes cannot be attributed to this call. */
     @Override
     public boolean followsCopied(Object object) {
         Class<?> type = object.getClass();
@@ -235,7 +255,10 @@ public final class WrittenHash implements WrittenValues {
         return true;
     }
 
-    /** Adds the difference, which is 0 for an equal value: in another process the two may be one object. */
+    /**
+     * Adds the difference between the old and new value. It is 0 for equal values, which may be one object in another
+     * process.
+     */
     @Override
     public void replaced(Object holder, @Nullable Object old, @Nullable Object now) {
         if (isOwn(holder, classOf(holder))) {
@@ -246,7 +269,7 @@ public final class WrittenHash implements WrittenValues {
         }
     }
 
-    /** A number has the same hash when its field was widened. */
+    /** Hashes a field's value. A number keeps its hash if the field's type is widened. */
     private long ofField(@Nullable Object value) {
         if (value instanceof Integer || value instanceof Long || value instanceof Short || value instanceof Byte) {
             return ((Number) value).longValue();
@@ -256,7 +279,10 @@ public final class WrittenHash implements WrittenValues {
                 : of(value, DEPTH);
     }
 
-    /** What can be changed is the same object again after a recovery; a record may be an equal one. */
+    /**
+     * Returns whether recovery preserves an object's identity. It does for mutable objects; a record may become an
+     * equal copy.
+     */
     static boolean keepsIdentity(Object value) {
         return value instanceof Saveable
                 || value instanceof Date
@@ -284,7 +310,7 @@ public final class WrittenHash implements WrittenValues {
         sum += spread(hash + 1);
     }
 
-    /** Of one value, and what it leads to within a depth. */
+    /** Returns the hash of a value and of the objects reachable from it within a depth. */
     long of(@Nullable Object value, int depth) {
         if (--left < 0 || value == null) {
             return 0;
@@ -296,7 +322,7 @@ public final class WrittenHash implements WrittenValues {
         return plain != SOMETHING || depth <= 0 ? plain : ofObject(value, depth);
     }
 
-    /** Of what a field has referred to before the call. */
+    /** Returns the hash of the value that a field had before the call. */
     long ofOld(Object value) {
         return --left < 0 ? 0 : Digest.of(value);
     }
@@ -313,10 +339,13 @@ public final class WrittenHash implements WrittenValues {
         return SOMETHING + (depth == DEPTH ? ofWritten(value) : ofContents(value, depth - 1));
     }
 
-    /** These count only where the call itself has put them: others may have been changed without a word. */
+    /**
+     * Hashes an untracked mutable object. That is valid only if the call itself stored it, since others may have
+     * changed unnoticed.
+     */
     private long ofWritten(Object value) {
         if (Additions.isPlainCollection(value) || (ATOMICS.contains(value.getClass()) && !table.isKnown(value))) {
-            writes += OF_COPIED; // Another process may have one in its place that tells of its changes.
+            writes += OF_COPIED; // Another process may have a tracked collection in its place.
             return ofPlain(value);
         }
         if (value instanceof byte[] bytes && bytes.length <= MOST) {
@@ -346,7 +375,10 @@ public final class WrittenHash implements WrittenValues {
         }
     }
 
-    /** Reading other collections may run code of the program, or have the call copy their elements. */
+    /**
+     * Reads only immutable JDK containers. Reading others may run application code, or make the call copy their
+     * elements.
+     */
     private long ofContents(Object value, int depth) {
         if (value instanceof Optional<?> optional) {
             return of(optional.orElse(null), depth);
@@ -386,7 +418,10 @@ public final class WrittenHash implements WrittenValues {
         return hash;
     }
 
-    /** Makes a value a term of a sum, 0 for 0. A third of the work of {@link Digest#mix}, which the sum goes through in the end. */
+    /**
+     * Scrambles a value into a term of the sum, and maps 0 to 0. It costs a third of {@link Digest#mix}, which is
+     * applied to the total.
+     */
     static long spread(long value) {
         long product = value * 0x9E3779B97F4A7C15L;
         return product ^ product >>> 29;
@@ -402,7 +437,10 @@ public final class WrittenHash implements WrittenValues {
                 : field.getLong(holder);
     }
 
-    /** Whether this state is told when others change an object. If not, a call that is run again may meet other values, and the hash is unknown. */
+    /**
+     * Returns whether this state is notified when others change an object. If not, a replay may see different values,
+     * so the hash becomes unknown.
+     */
     private boolean isOwn(Object woven, HashedClass type) {
         if (type.isMarked
                 && (((Marked) woven).reknit$mark() == 0 || table.keeper().keeps((Marked) woven))) {

@@ -10,13 +10,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some keys of a map, or elements of a set, as an encoding writes them. Guarded by the graph's lock.
+ * The changed keys of a map, or elements of a set, that an encoding writes. Guarded by the graph's lock.
  *
  * <p>Where equal keys may have different bytes, the entry names the key objects that the collection holds, and removes
  * each other one that was logged. The undo log has the stored object of every key that a call removes.
  *
- * <p>Another thread that changes the collection at the same time may hide any key while it moves the entries. So all
- * are looked up once more, as {@link SecondLook} does with whole objects.
+ * <p>A concurrent writer may hide any key while it moves the entries. All keys are therefore looked up again later, as
+ * {@link SecondLook} does for whole objects.
  */
 final class WrittenKeys {
     private static final Object ABSENT = new Object();
@@ -79,7 +79,7 @@ final class WrittenKeys {
         return ((Collection<?>) collection).contains(key) ? null : ABSENT;
     }
 
-    /** Writes the removals first: a map that is never larger than it was has the same order again. */
+    /** Writes the entries, removals first: a map that never exceeds its former size is restored in the same order. */
     void write(StateWriter to, TrialEncoding trial) {
         if (stored != keys) {
             to.putByte(EditEntries.STORED_KEYS);
@@ -103,7 +103,10 @@ final class WrittenKeys {
         }
     }
 
-    /** Saves no object for a removal. No reader has a key that cannot be saved, or has no number. */
+    /**
+     * Writes a removal without saving the key object. Skips a key that is unsavable or unnumbered, since no reader has
+     * it.
+     */
     private static void writeRemoval(@Nullable Object key, StateWriter to, TrialEncoding trial) {
         boolean mayBeSaved = trial.test(scratch -> {
             scratch.putReference(key);

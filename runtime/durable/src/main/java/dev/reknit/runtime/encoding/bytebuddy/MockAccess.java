@@ -5,12 +5,13 @@ import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateWriter;
 
 /**
- * The {@link Saveable} that woven classes name as their interface. Spring chooses a proxy by the interfaces of a class: one with methods makes
- * it a proxy that is not of the class any more. It passes over interfaces of tools, which it knows by the end of their names
- * ({@code ProxyProcessorSupport.isInternalLanguageInterface}); so this one has such a name.
+ * The subinterface of {@link Saveable} that woven classes implement. Spring creates an interface proxy, which is no
+ * longer an instance of the class, for a class that has an interface with methods. It ignores the interfaces of some
+ * tools, which it recognizes by the end of their names ({@code ProxyProcessorSupport.isInternalLanguageInterface});
+ * this interface has such a name.
  *
- * <p>Woven classes override each method with a synthetic one, which compilers ignore. Without these defaults, a subclass
- * of an abstract woven class would not compile.
+ * <p>Woven classes override each method with a synthetic one, which compilers ignore. Without these defaults, a
+ * subclass of an abstract woven class would not compile.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

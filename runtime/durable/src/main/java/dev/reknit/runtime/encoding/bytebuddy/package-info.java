@@ -1,6 +1,6 @@
 /**
- * What classes whose objects can be saved have as their interface, so that Spring takes no notice of it. Start reading at {@link
- * dev.reknit.runtime.encoding.bytebuddy.MockAccess}.
+ * The interface of savable classes, in a package whose name makes Spring ignore it. See
+ * {@link dev.reknit.runtime.encoding.bytebuddy.MockAccess}.
  */
 @NullMarked
 package dev.reknit.runtime.encoding.bytebuddy;
