@@ -49,7 +49,7 @@ final class AssignedFinals {
         return replaced.get(slot);
     }
 
-    /** Handles one woven object. The input stands at its first field, and stays there. */
+    /** Assigns the fields of one woven object. The input is positioned at its first field, and is not advanced. */
     void assign(Object there, Serializer serializer, int slot, ByteInput saved) {
         StoredClass type = graph.stored().typeOf(slot);
         StateReader in = new StateReader(graph);

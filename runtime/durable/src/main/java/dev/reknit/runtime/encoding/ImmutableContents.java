@@ -4,13 +4,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Takes apart the objects that a recovery leaves as the constructor has created them. */
+/** Lists the contents of the immutable objects that recovery leaves as the constructor created them. */
 final class ImmutableContents extends Numbers {
     private final List<Object> contents = new ArrayList<>();
 
     private ImmutableContents() {}
 
-    /** As {@link StateTypes#immutableContents}. */
+    /** Implements {@link StateTypes#immutableContents}. */
     static List<Object> of(Object value) {
         String name = value.getClass().getName();
         Serializer serializer = Serializers.of(value.getClass());

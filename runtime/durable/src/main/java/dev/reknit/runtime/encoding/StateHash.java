@@ -11,40 +11,43 @@ import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 
 /**
- * A hash of a saved graph that is the same in all processes which have the same values. It does not depend on the numbers of objects, the order of hash
- * tables, or whether equal objects are one or two: a graph that was read differs in those from one that calls have made.
+ * A hash of a saved graph that is equal in all processes that have the same values. It does not depend on object
+ * numbers, on the order of hash tables, or on whether equal objects are shared, since a recovered graph differs in
+ * those from the original.
  *
- * <p>Each object gets a hash of its values, then twice one of its values and the last hashes of what it refers to, as in the colour refinement of Weisfeiler
- * and Leman. So cycles need no care, and the time is linear. Every value counts; graphs that differ only in how parts that look alike for two steps are linked do not differ here.
+ * <p>Each object is hashed from its values, and then twice more from its values and the previous hashes of the objects
+ * that it refers to, as in Weisfeiler-Leman colour refinement. Cycles therefore need no special handling, and the time
+ * is linear. Every value contributes. Two graphs collide if they differ only in the links between objects that are
+ * indistinguishable within two references.
  *
- * @param value of the graph
- * @param classes by the name of each class, a hash of the names of its fields
+ * @param value the hash of the graph
+ * @param classes a hash of the field names of each class, by class name
  * @hidden Internal; not part of the API.
  */
 public record StateHash(long value, Map<String, Integer> classes) {
-    /** Whether both are of the same version of the classes, so that their values have to be the same. */
+    /** Returns whether both hashes come from the same version of the classes, so that equal state has equal values. */
     public boolean isComparableTo(StateHash other) {
         return classes.entrySet().stream()
                 .allMatch(each -> each.getValue().equals(other.classes.getOrDefault(each.getKey(), each.getValue())));
     }
 
-    /** Takes the records of one full checkpoint. For one thread. */
+    /** Computes the hash from the records of one full checkpoint. Not thread-safe. */
     public static final class Builder {
         private static final int ROUNDS = 3;
 
-        /** The text of a constant of the platform that has none of its own. */
+        /** Matches the stored text of a JDK constant that does not override {@code toString}. */
         private static final Pattern BY_IDENTITY = Pattern.compile("java\\..*@\\p{XDigit}+");
 
         private final StateTree tree = new StateTree();
         private final StoredGraph stored = tree.stored();
         private final Map<String, Integer> classes = new HashMap<>();
 
-        /** Those of the round before, by slot. */
+        /** The hashes of the previous round, by slot. */
         private long[] hashes = new long[0];
 
         private final Set<String> notes;
 
-        /** Creates one that has no record yet, and leaves out the fields that their writer only keeps for others. */
+        /** Creates an empty builder. It ignores the fields that the writer only preserves for other versions. */
         public Builder(FieldNotes notes) {
             this.notes = notes.lines();
         }
@@ -54,7 +57,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
             tree.record(type, bytes);
         }
 
-        /** The hash of all objects. */
+        /** Returns the hash of all objects. */
         public StateHash build() {
             hashes = new long[stored.slots().count()];
             for (int round = 0; round < ROUNDS; round++) {

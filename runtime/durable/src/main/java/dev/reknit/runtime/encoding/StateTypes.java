@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The classes that saved state may have objects of: those it was given by name, other records, enums and woven classes of the application if it says so, the
- * platform's values and collections, and those with a {@link StateCodec}. Of no other is an object ever made, whatever the bytes say. Safe for use by
- * several threads.
+ * The allowlist of classes that recovery may instantiate: the classes given by name, JDK values and collections,
+ * classes with a {@link StateCodec}, and optionally all records, enums and woven classes of the application. No other
+ * class is instantiated, whatever the stored bytes name. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -44,19 +44,20 @@ public final class StateTypes {
     }
 
     /**
-     * Takes classes by name, and those that the declared types of their fields lead to.
+     * Allows the named classes, and those reachable through the declared types of their fields.
      *
-     * @param loader finds them; woven classes and enums among them are initialized
-     * @param names binary names; one that is not found is left out
+     * @param loader loads the classes; woven classes and enums among them are initialized
+     * @param names binary names; a missing class is skipped
      */
     public static StateTypes of(@Nullable ClassLoader loader, Collection<String> names) {
         return of(loader, names, StateOwners.NONE);
     }
 
     /**
-     * The same, and all records, enums and woven classes of the application.
+     * Like {@link #of(ClassLoader, Collection)}, and also allows all records, enums and woven classes of the
+     * application.
      *
-     * @param owners finds the objects with a state of their own that there are references to
+     * @param owners resolves references to other durable objects
      */
     public static StateTypes of(@Nullable ClassLoader loader, Collection<String> names, StateOwners owners) {
         List<Class<?>> named = new ArrayList<>();
@@ -64,7 +65,7 @@ public final class StateTypes {
             try {
                 named.add(Class.forName(each, false, loader));
             } catch (ClassNotFoundException | LinkageError e) {
-                continue; // It is missed when there is an object of it.
+                continue; // The missing class is reported if the state has an object of it.
             }
         }
         StateTypes types = new StateTypes(loader, owners, List.copyOf(named), new ConcurrentHashMap<>(), null);
@@ -105,7 +106,7 @@ public final class StateTypes {
         }
     }
 
-    /** The serializer of a class; null if there is no such class any more, or it may not be loaded. */
+    /** Returns the serializer of a stored class; null if the class no longer exists or is not allowed. */
     @Nullable
     Serializer find(Descriptor descriptor) {
         String name = descriptor.name();
@@ -139,10 +140,10 @@ public final class StateTypes {
     }
 
     /**
-     * Checks that a recovery has not met a class that should be woven. Internal; not for applications.
+     * Checks that recovery has not encountered a class that should be woven but is not.
      *
-     * @param failure why the recovery of {@code root} failed; null if it succeeded
-     * @throws StateReadException if it has, naming the class
+     * @param failure the reason why the recovery of {@code root} failed; null if it succeeded
+     * @throws StateReadException if there is such a class
      */
     public void checkWoven(Object root, @Nullable Throwable failure) {
         UnwovenParts.check(root, declared, failure);
@@ -153,7 +154,10 @@ public final class StateTypes {
         return Codecs.of(type) instanceof CodecSerializer<?> serializer ? serializer.codec : null;
     }
 
-    /** Returns the objects that an immutable object holds, then its class name and encoding; nothing for any other. */
+    /**
+     * Returns the objects that an immutable object holds, followed by its class name and encoding. Empty for a mutable
+     * object.
+     */
     public static List<Object> immutableContents(Object value) {
         return ImmutableContents.of(value);
     }
@@ -212,7 +216,10 @@ public final class StateTypes {
         }
     }
 
-    /** The allow-list: known data types, and the subtypes and package neighbours of the library types that fields declare. */
+    /**
+     * The allow-list: known data types, and the subtypes and package neighbours of the library types that fields
+     * declare.
+     */
     private boolean isAllowedLibrary(Class<?> type) {
         return CapturableTypes.hasLibraryState(type)
                 && (LibraryTypes.isKnown(type)
@@ -227,7 +234,9 @@ public final class StateTypes {
                 .anyMatch(each -> each.getPackageName().equals(other.getPackageName()));
     }
 
-    /** Returns whether the serialized form of a library object may name a class, such as its proxy or a type of keys. */
+    /**
+     * Returns whether the serialized form of a library object may name a class, such as its proxy or a type of keys.
+     */
     boolean isAllowedInForm(Class<?> type, Class<?> host) {
         if (type.isArray()) {
             return isAllowedInForm(type.getComponentType(), host);
@@ -245,8 +254,9 @@ public final class StateTypes {
     }
 
     /**
-     * A record, an enum or a woven class of the application, if all may be made: what may be where a field is declared as an {@code Object} or an interface of the
-     * platform. To make one of these runs no code but canonical constructors and initializers of classes.
+     * Loads a record, enum or woven class of the application, if all of those are allowed. A field declared as
+     * {@code Object} or as a JDK interface may hold any of them. Instantiating one runs no application code except
+     * canonical constructors and class initializers.
      */
     private @Nullable Class<?> data(String name) {
         if (loader == null || owners == StateOwners.NONE) {
@@ -337,7 +347,7 @@ public final class StateTypes {
         return known == null ? null : known.arrayType();
     }
 
-    /** Enums of the platform, and its interfaces and base classes, which are harmless as the type of an array's elements. */
+    /** Loads a JDK class. It is used only as an enum or as the element type of an array, both of which are harmless. */
     private static @Nullable Class<?> platform(String name) {
         if (!name.startsWith("java.")) {
             return null;

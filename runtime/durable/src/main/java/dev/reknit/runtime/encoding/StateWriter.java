@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the values of an object's fields, or of a call's arguments, in order. Called by woven code. For one thread.
+ * Encodes the values of an object's fields, or of a call's arguments, in order. Called by woven code. Not thread-safe.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -26,10 +26,10 @@ public sealed class StateWriter permits FieldSum, FieldValues {
     private byte[] bytes = new byte[64];
     private int at;
 
-    /** How many references were put since the last object was begun; tells the field of what is refused. */
+    /** The number of references written for the current object. It identifies the field of a rejected value. */
     private int references;
 
-    /** Asked when a record has become long; null if records are never cut. */
+    /** Ends a record that has become long; null if records are never split. */
     private @Nullable Runnable cut;
 
     private int cutAt = Integer.MAX_VALUE;
@@ -37,12 +37,12 @@ public sealed class StateWriter permits FieldSum, FieldValues {
     private @Nullable Consumer<Object> unsaveable;
     private boolean given;
 
-    /** The class that was asked for last, and its serializer. */
+    /** The class of the last serializer lookup, whose result is {@link #serializer}. */
     private @Nullable Class<?> formed;
 
     private @Nullable Serializer serializer;
 
-    /** What the arguments are given to; null if nobody said. */
+    /** The method whose arguments are written, for error messages; null if unknown. */
     private @Nullable Object call;
 
     StateWriter(ClassTable classes, Numbers numbers) {
@@ -104,7 +104,10 @@ public sealed class StateWriter permits FieldSum, FieldValues {
         }
     }
 
-    /** The serializer of a class; mostly that of the object before, so it is not looked for again. */
+    /**
+     * Returns the serializer of a class. The last result is cached, since consecutive objects mostly have the same
+     * class.
+     */
     Serializer formOf(Class<?> type) {
         Serializer last = serializer;
         if (last == null || type != formed) {
@@ -115,12 +118,12 @@ public sealed class StateWriter permits FieldSum, FieldValues {
         return last;
     }
 
-    /** Whether an object has a number here. */
+    /** Returns whether an object has a number in this encoding. */
     boolean knows(Object object) {
         return numbers.find(object) != 0;
     }
 
-    /** Says whether what is put now is for fields that a constructor will have set when it is read. */
+    /** Sets whether the next values belong to fields that a constructor will already have set during recovery. */
     void given(boolean is) {
         given = is;
     }
@@ -148,12 +151,12 @@ public sealed class StateWriter permits FieldSum, FieldValues {
         putByte((byte) tag);
     }
 
-    /** 0 or more. */
+    /** Writes a non-negative number. */
     void putCount(int value) {
         putNumber(value);
     }
 
-    /** As {@link ByteInput#number} reads it. */
+    /** Writes a number in the variable-length format of {@link ByteInput#number}. */
     void putNumber(long value) {
         ensure(MOST_NUMBER_BYTES);
         at = write(value, bytes, at);
@@ -168,9 +171,9 @@ public sealed class StateWriter permits FieldSum, FieldValues {
     }
 
     /**
-     * Puts what stands before an object's fields, and leaves one byte for their length.
+     * Writes the header of an entry, and reserves one byte for its length.
      *
-     * @return where that is
+     * @return the offset of that byte
      */
     int putHead(long number, int type) {
         ensure(2 * MOST_NUMBER_BYTES + 1);
@@ -180,7 +183,7 @@ public sealed class StateWriter permits FieldSum, FieldValues {
         return place;
     }
 
-    /** Writes a number where there is room for it; returns the place behind it. */
+    /** Writes a number into an array that has enough space, and returns the offset after it. */
     private static int write(long value, byte[] to, int from) {
         if ((value & ~0x7fL) == 0) {
             to[from] = (byte) value;
@@ -214,7 +217,7 @@ public sealed class StateWriter permits FieldSum, FieldValues {
         return place + 1;
     }
 
-    @SuppressWarnings("deprecation") // It copies the lower byte of each character, which is all there is.
+    @SuppressWarnings("deprecation") // The method copies the low byte of each character, which is exact for Latin-1.
     void putText(String text) {
         if (!isLatin(text)) {
             putWide(text);
@@ -229,7 +232,7 @@ public sealed class StateWriter permits FieldSum, FieldValues {
         at = place + length;
     }
 
-    /** For a text that has one byte for each character, the compiler leaves nothing of the loop. */
+    /** The JIT compiler removes the loop for a string that is stored as Latin-1. */
     private static boolean isLatin(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) > 0xff) {
@@ -253,7 +256,7 @@ public sealed class StateWriter permits FieldSum, FieldValues {
         at += length * 2;
     }
 
-    /** Refers to an object that has a record of its own, which is written later if it is not yet. */
+    /** Writes a reference to an object that has its own record, and queues that object if it is new. */
     void putObject(Object object) {
         long number = numbers.findOrAdd(object);
         if (number < 0) {
@@ -270,7 +273,7 @@ public sealed class StateWriter permits FieldSum, FieldValues {
         putCount(classOf(serializer));
     }
 
-    /** The number of a class, of which objects can be made again. */
+    /** Returns the number of a class. Rejects a class that recovery could not instantiate. */
     int classOf(Serializer serializer) {
         if (!classes.mayComeBack(serializer)) {
             if (serializer instanceof FormSerializer || serializer instanceof FieldsSerializer) {
@@ -285,7 +288,7 @@ public sealed class StateWriter permits FieldSum, FieldValues {
         return classes.number(serializer);
     }
 
-    /** Makes room for some bytes, to be written by the caller at the place it is given. */
+    /** Reserves bytes for the caller to write, and returns their offset. */
     int room(int size) {
         ensure(size);
         int from = at;
@@ -307,7 +310,7 @@ public sealed class StateWriter permits FieldSum, FieldValues {
                 Math.min(Integer.MAX_VALUE - 16L, Math.max((long) at + more, bytes.length * 2L)));
     }
 
-    /** Called between the elements of an object's contents: here its record may end, and go on in another. */
+    /** Called between the elements of an object's contents, where the record may be split. */
     void between() {
         if (at >= cutAt && cut != null) {
             cut.run();
@@ -330,7 +333,7 @@ public sealed class StateWriter permits FieldSum, FieldValues {
         trace = to;
     }
 
-    /** Takes bytes that were written before. */
+    /** Appends already encoded bytes. */
     void putBytes(byte[] from, int start, int length) {
         int place = room(length);
         System.arraycopy(from, start, bytes, place, length);
@@ -348,9 +351,9 @@ public sealed class StateWriter permits FieldSum, FieldValues {
     }
 
     /**
-     * Puts the length of what was written since, in front of it.
+     * Writes the length of the bytes after an offset in front of them, and moves them if necessary.
      *
-     * @param from where one byte was left for it
+     * @param from the offset of the byte that was reserved for the length
      */
     void putLengthAt(int from) {
         int length = at - from - 1;
@@ -370,9 +373,9 @@ public sealed class StateWriter permits FieldSum, FieldValues {
     }
 
     /**
-     * For what cannot be written.
+     * Creates the exception for a value that cannot be saved.
      *
-     * @param found what it is and why; to follow the words "refers to"
+     * @param found the value's description and the reason, worded to follow "refers to"
      */
     RuntimeException refusal(String found) {
         return refusal(found, null);
@@ -388,7 +391,7 @@ public sealed class StateWriter permits FieldSum, FieldValues {
                 : new Refusal(found, type);
     }
 
-    /** That of a field is none of an argument. */
+    /** Removes the remedy from a reason, since it applies to fields and not to arguments. */
     private static String withoutCure(String found) {
         int cure = found.indexOf(": ");
         return cure < 0 ? found : found.substring(0, cure);
