@@ -193,7 +193,8 @@ public record StorePlace(Location location) {
     }
 
     private static boolean isStore(Path folder) throws IOException {
-        return SharedFiles.list(folder).stream().anyMatch(StoreLayout::isData);
+        return SharedFiles.list(folder).stream()
+                .anyMatch(each -> StoreLayout.isData(each) || StoreLayout.isBounds(each));
     }
 
     /** What is there, and the stores one level below, where the user may have meant one of them. */

@@ -10,6 +10,7 @@ import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
+import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
 import java.io.IOException;
@@ -30,6 +31,9 @@ public final class PendingRemovals {
     private static final String PREFIX = "08";
     private static final String ORDINARY_PREFIX = "00";
     private static final String SUFFIX = ".log";
+
+    /** Takes the place of the temporary journal's bounds file, which must not replace that of the store. */
+    private static final String BOUNDS = "bounds.tmp";
 
     private final Folder folder;
     private final FolderStoreSettings settings;
@@ -80,6 +84,9 @@ public final class PendingRemovals {
 
     /** Deletes the temporary journal, so that the store opens again. */
     public void clear() throws IOException {
+        if (folder.list().contains(BOUNDS)) {
+            folder.delete(BOUNDS);
+        }
         for (String each : segments()) {
             folder.delete(each);
             folder.sync();
@@ -115,6 +122,9 @@ public final class PendingRemovals {
 
         @Override
         public DataFile create(String name) throws IOException {
+            if (StoreLayout.isBounds(name) && super.list().contains(BOUNDS)) {
+                super.delete(BOUNDS);
+            }
             return super.create(withPrefix(PREFIX, name));
         }
 
@@ -129,6 +139,9 @@ public final class PendingRemovals {
         }
 
         private static String withPrefix(String prefix, String name) {
+            if (StoreLayout.isBounds(name)) {
+                return BOUNDS;
+            }
             return name.endsWith(SUFFIX) ? prefix + name.substring(prefix.length()) : name;
         }
     }

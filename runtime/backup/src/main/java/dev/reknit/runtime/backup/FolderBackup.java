@@ -80,7 +80,7 @@ final class FolderBackup {
         boolean isStore = false;
         try (DirectoryStream<Path> all = Files.newDirectoryStream(folder)) {
             all.forEach(each -> children.add(FileNames.text(each.getFileName())));
-            isStore = children.stream().anyMatch(StoreLayout::isData) && StoreLayout.isStore(folder);
+            isStore = children.stream().anyMatch(StoreLayout::isOwn) && StoreLayout.isStore(folder);
         } catch (IOException | DirectoryIteratorException e) {
             miss(entry.path(), folder, e.toString());
         }

@@ -82,6 +82,7 @@ final class StoreBackup {
             copy = copy();
             flaws = flaws(copy);
         }
+        flaws.addAll(StoreLayout.checkBounds(store));
         for (Flaw each : flaws) {
             writer.miss(FileNames.join(path, each.file()));
             writer.problem("The store in " + store + " is damaged: " + each.file() + ": " + each.text()

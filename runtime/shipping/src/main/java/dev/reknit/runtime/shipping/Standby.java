@@ -359,10 +359,12 @@ public final class Standby implements AutoCloseable {
         Manifest fetched = download.into(folder, ours, next -> {
             checkContinued(before, next, folder);
             before.changing().saveIn(folder);
+            StoreLayout.deleteBounds(folder);
         });
         if (fetched != null && !StandbyMark.in(folder).whole()) {
             Term term = Objects.requireNonNullElse(
                     terms.read(fetched.name().token()), Term.lost(fetched.name().token()));
+            StoreLayout.resetBounds(folder);
             StandbyMark after = new StandbyMark(
                     term.token(), term.claim(), fetched.position(), true, new SecureRandom().nextLong());
             after.saveIn(folder);

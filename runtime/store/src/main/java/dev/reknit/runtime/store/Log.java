@@ -39,6 +39,7 @@ public final class Log implements AutoCloseable {
     private final LogWriter writer;
     private final Thread thread;
     private final FolderAccess access;
+    private final JournalBounds bounds;
     private final @Nullable Flaw torn;
 
     /** The first positions of all segments. Pruning and reading go through it under the lock of this object. */
@@ -51,8 +52,10 @@ public final class Log implements AutoCloseable {
             StoreEncryption secrets,
             LogRecovery.Recovered found,
             FolderAccess access,
+            JournalBounds bounds,
             Executor preparation) {
         this.access = access;
+        this.bounds = bounds;
         this.folder = folder;
         this.written = written;
         this.settings = settings;
@@ -78,6 +81,7 @@ public final class Log implements AutoCloseable {
                 found.segment(),
                 pending,
                 waiters,
+                bounds,
                 preparation,
                 (first, offsets) -> {
                     firsts.add(first);
@@ -139,9 +143,11 @@ public final class Log implements AutoCloseable {
             StoreEncryption secrets = reading.secrets();
             Folder written = folder instanceof RemoteFolder remote ? new ResumingFolder(remote) : folder;
             FolderAccess access = new FolderAccess(folder, secrets);
+            JournalBounds.require(folder);
             LogRecovery.Recovered found =
                     new LogRecovery(written, settings, secrets, access, firstSegmentBytes).recover(from, reading);
-            return new Log(folder, written, settings, secrets, found, access, preparation);
+            JournalBounds bounds = Segments.orClose(found.segment().file(), () -> JournalBounds.reset(folder));
+            return new Log(folder, written, settings, secrets, found, access, bounds, preparation);
         } catch (IOException e) {
             throw new StoreException("Cannot open the journal in " + folder + ": " + Advice.on(e) + ".", e);
         }
@@ -282,16 +288,16 @@ public final class Log implements AutoCloseable {
      */
     public synchronized void prune(long before) {
         try {
-            Long following = firsts.higher(firsts.first());
-            if (following != null && following <= before) {
-                makeDeletionsSafe();
+            Long kept = firsts.floor(before);
+            if (kept == null || kept.equals(firsts.first())) {
+                return;
             }
-            while (following != null && following <= before) {
-                long first = firsts.first();
+            bounds.shrinkTo(kept);
+            makeDeletionsSafe();
+            for (long first : firsts.headSet(kept)) {
                 access.deleteSegment(first);
                 firsts.remove(first);
                 folder.sync(); // A later one that is gone while this one is back would look like damage.
-                following = firsts.higher(following);
             }
         } catch (IOException e) {
             throw new StoreException("Cannot prune the journal in " + folder + ": " + Advice.on(e) + ".", e);

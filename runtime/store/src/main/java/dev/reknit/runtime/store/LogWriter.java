@@ -21,6 +21,7 @@ final class LogWriter implements Runnable {
     private final long id;
     private final GroupCommitQueue pending;
     private final Waiters waiters;
+    private final JournalBounds bounds;
     private final Executor preparation;
     private final BiConsumer<Long, SegmentOffsets> born;
 
@@ -56,6 +57,7 @@ final class LogWriter implements Runnable {
             Segment segment,
             GroupCommitQueue pending,
             Waiters waiters,
+            JournalBounds bounds,
             Executor preparation,
             BiConsumer<Long, SegmentOffsets> born) {
         this.folder = folder;
@@ -65,6 +67,7 @@ final class LogWriter implements Runnable {
         this.segment = segment;
         this.pending = pending;
         this.waiters = waiters;
+        this.bounds = bounds;
         this.preparation = preparation;
         this.born = born;
         this.staged = folder instanceof ResumingFolder ? new StagedRecords(segment, waiters) : null;
@@ -130,6 +133,7 @@ final class LogWriter implements Runnable {
             }
             if (!batch.isWritten()) {
                 segment = nextSegment(written + 1);
+                bounds.extendTo(written + 1);
             }
         }
     }

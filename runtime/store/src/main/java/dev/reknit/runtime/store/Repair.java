@@ -86,6 +86,7 @@ public final class Repair {
             if (before.isDamaged()) {
                 repair.snapshots(before);
                 repair.log(before);
+                JournalBounds.reset(folder);
             }
             return new Report(before, Verification.of(folder), repair.setAside);
         } catch (IOException e) {

@@ -27,6 +27,10 @@ final class Segment implements AutoCloseable {
         return name;
     }
 
+    DataFile file() {
+        return file;
+    }
+
     SegmentOffsets offsets() {
         return offsets;
     }

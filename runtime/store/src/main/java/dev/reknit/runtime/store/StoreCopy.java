@@ -57,6 +57,7 @@ public final class StoreCopy {
      */
     public static void make(Folder from, Folder to) {
         try {
+            JournalBounds.require(from);
             StoreCopy copy = new StoreCopy(from, to);
             int passes = 1;
             while (!copy.pass()) {
@@ -69,6 +70,7 @@ public final class StoreCopy {
                 }
             }
             copy.finish();
+            JournalBounds.reset(to);
         } catch (IOException e) {
             throw new StoreException("Cannot copy the store in " + from + " to " + to + ": " + Advice.on(e) + ".", e);
         }

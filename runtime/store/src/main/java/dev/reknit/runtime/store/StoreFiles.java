@@ -255,6 +255,7 @@ public final class StoreFiles {
             List<String> names = new ArrayList<>(folder.list());
             later.forEach(each -> names.remove(Segments.name(each)));
             names.removeAll(without);
+            names.removeIf(JournalBounds::isName);
             return names;
         }
 

@@ -54,18 +54,39 @@ public final class StoreLayout {
         return kind(name) == FileHeader.Kind.SEGMENT;
     }
 
+    /** Returns whether a file states the journal's oldest and newest segment. A view with other segments hides it. */
+    public static boolean isBounds(String name) {
+        return JournalBounds.isName(name);
+    }
+
+    /** Returns a flaw for each end of the journal that is missing. The store may be in use. */
+    public static List<Flaw> checkBounds(Folder folder) throws IOException {
+        return JournalBounds.check(folder);
+    }
+
+    /** Durably withdraws the journal's bounds, before the segments of a closed store are replaced. */
+    public static void deleteBounds(Folder folder) throws IOException {
+        JournalBounds.delete(folder);
+    }
+
+    /** Durably makes the present segments of a closed store its complete journal. */
+    public static void resetBounds(Folder folder) throws IOException {
+        JournalBounds.reset(folder);
+    }
+
     /** Returns whether a file belongs to the store: its data, and the bookkeeping that copies leave out. */
     public static boolean isOwn(String name) {
         boolean isTemporary = name.endsWith(TMP);
         String base = isTemporary ? name.substring(0, name.length() - TMP.length()) : name;
-        return isData(base) || LOCAL.contains(base) || (isTemporary && TEMPORARY.contains(base));
+        return isData(base) || isBounds(name) || LOCAL.contains(base) || (isTemporary && TEMPORARY.contains(base));
     }
 
     /** Returns whether a folder holds a store. Names do not suffice: other programs number their logs alike. */
     public static boolean isStore(Path path) throws IOException {
         Folder folder = new ReadOnlyFolder(path);
         for (String each : Files.isDirectory(path) ? folder.list() : List.<String>of()) {
-            if (isData(each) && (Files.isRegularFile(path.resolve(LOCK)) || hasMagic(folder, each))) {
+            if (isBounds(each)
+                    || (isData(each) && (Files.isRegularFile(path.resolve(LOCK)) || hasMagic(folder, each)))) {
                 return true;
             }
         }

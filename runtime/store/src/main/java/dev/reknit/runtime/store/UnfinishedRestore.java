@@ -65,6 +65,7 @@ public final class UnfinishedRestore implements Folder {
 
     /** Deletes the log and the snapshots. */
     public void clear() throws IOException {
+        JournalBounds.delete(this);
         for (long each : Snapshots.numbers(this)) {
             delete(Snapshot.file(each));
         }
@@ -77,6 +78,7 @@ public final class UnfinishedRestore implements Folder {
     /** Lets the store be opened. */
     public void finish() throws IOException {
         folder.sync();
+        JournalBounds.reset(this);
         folder.delete(MARK);
         folder.sync();
     }

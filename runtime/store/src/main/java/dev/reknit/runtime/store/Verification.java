@@ -53,7 +53,8 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
                 flaws.add(each.flaw());
             }
         }
-        if (last < promised && scans.stream().noneMatch(SegmentScan::isDamaged)) {
+        flaws.addAll(JournalBounds.check(folder));
+        if (last < promised && flaws.stream().noneMatch(Flaw::isDamage)) {
             flaws.add(tooShort(scans, last, promised));
         }
         List<Snapshot> whole = whole(folder, SnapshotFile.Extent.ALL, reading, flaws);

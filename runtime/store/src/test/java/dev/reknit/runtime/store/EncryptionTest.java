@@ -98,7 +98,12 @@ class EncryptionTest {
                     (number, type, data) -> assertThat(text(data)).isEqualTo("old"));
         }
         assertThat(disk.files().keySet())
-                .containsExactly(SEGMENT, Segments.name(1, Snapshot.SUFFIX), Segments.name(3), Segments.name(5));
+                .containsExactly(
+                        SEGMENT,
+                        Segments.name(1, Snapshot.SUFFIX),
+                        Segments.name(3),
+                        Segments.name(5),
+                        "journal-1-5.bounds");
         assertThatThrownBy(() -> open(Keys.of("k2"))).hasMessageContaining("key 'k1', which is not in");
         try (FolderStore store = open(Keys.of("k1", "k2"))) {
             assertThat(records(store)).hasSize(3);

@@ -124,7 +124,7 @@ class RepairTest {
             for (long each : segments.subList(segmentsLeft, segments.size())) {
                 folder.delete(Segments.name(each));
             }
-            folder.sync();
+            StoreLayout.deleteBounds(folder); // As in a store of an earlier release.
             last = segmentsLeft == 0 ? 0 : segments.get(segmentsLeft) - 1;
             assertThat(Verification.of(folder).flaws()).singleElement().matches(Flaw::isDamage);
         }

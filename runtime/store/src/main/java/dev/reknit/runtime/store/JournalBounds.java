@@ -1,0 +1,166 @@
+package dev.reknit.runtime.store;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The empty file whose name states the oldest and the newest segment of a journal, such as {@code
+ * journal-1-4711.bounds}. The segments themselves reveal a gap between them, but not the loss of either end.
+ *
+ * <p>Invariant, also after a crash: the journal covers at least the stated range. So a new segment is durable before
+ * the name includes it, and the name excludes a segment durably before that is pruned. A rename is atomic, and a name
+ * cannot be truncated. A folder without the file promises nothing: earlier releases did not write it, and its own loss
+ * loses no data. A {@link RemoteFolder} has none, since a database does not lose single files.
+ *
+ * <p>An instance maintains the file for an open journal. Thread-safe.
+ */
+final class JournalBounds {
+    private static final Pattern NAME = Pattern.compile("journal-(\\d{1,18})-(\\d{1,18})\\.bounds");
+
+    private final Folder folder;
+
+    /** Null if the folder has no such file. */
+    private @Nullable Range stated;
+
+    /** The first positions of the oldest and of the newest segment. */
+    private record Range(long oldest, long newest) {
+        static Range of(String name) {
+            Matcher parts = NAME.matcher(name);
+            if (!parts.matches()) {
+                throw new IllegalArgumentException(name);
+            }
+            return new Range(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)));
+        }
+
+        String file() {
+            return "journal-" + oldest + "-" + newest + ".bounds";
+        }
+    }
+
+    private JournalBounds(Folder folder, @Nullable Range stated) {
+        this.folder = folder;
+        this.stated = stated;
+    }
+
+    static boolean isName(String name) {
+        return name.endsWith(".bounds") && NAME.matcher(name).matches();
+    }
+
+    /** Returns a flaw for each end of the journal that is missing. The store may be in use. */
+    static List<Flaw> check(Folder folder) throws IOException {
+        List<String> names = in(folder);
+        while (!names.isEmpty()) {
+            List<Flaw> flaws = flaws(names, Segments.in(folder));
+            // A listing is not atomic. It counts only if the owner has not moved the bounds meanwhile.
+            List<String> later = flaws.isEmpty() ? names : in(folder);
+            if (later.equals(names)) {
+                return flaws;
+            }
+            names = later;
+        }
+        return List.of();
+    }
+
+    /** Throws {@link StoreCorruptException} if an end of the journal is missing. */
+    static void require(Folder folder) throws IOException {
+        List<Flaw> flaws = check(folder);
+        if (!flaws.isEmpty()) {
+            throw new StoreCorruptException(folder.toString(), flaws.get(0));
+        }
+    }
+
+    /** A file copy of a running store may have several names. Only the range that all of them state is required. */
+    private static List<Flaw> flaws(List<String> names, List<Long> segments) {
+        long oldest = 0;
+        long newest = Long.MAX_VALUE;
+        for (String each : names) {
+            oldest = Math.max(oldest, Range.of(each).oldest);
+            newest = Math.min(newest, Range.of(each).newest);
+        }
+        List<Flaw> flaws = new ArrayList<>();
+        if (segments.isEmpty() ? oldest < newest : segments.get(0) > oldest) {
+            flaws.add(missing(oldest, "oldest", names));
+        }
+        if (segments.isEmpty() || segments.get(segments.size() - 1) < newest) {
+            flaws.add(missing(newest, "newest", names));
+        }
+        return flaws;
+    }
+
+    private static Flaw missing(long segment, String end, List<String> names) {
+        return Flaw.damaged(
+                Segments.name(segment),
+                0,
+                "the file is missing; it is the journal's " + end + " segment, according to " + names.get(0));
+    }
+
+    /** Durably states the segments that a folder has now, and returns the object that maintains the file. */
+    static JournalBounds reset(Folder folder) throws IOException {
+        List<Long> segments = folder instanceof RemoteFolder ? List.of() : Segments.in(folder);
+        if (segments.isEmpty()) {
+            delete(folder);
+            return new JournalBounds(folder, null);
+        }
+        Range actual = new Range(segments.get(0), segments.get(segments.size() - 1));
+        List<String> names = in(folder);
+        if (!names.equals(List.of(actual.file()))) {
+            if (!names.contains(actual.file())) {
+                folder.create(actual.file()).close();
+            }
+            for (String each : names) {
+                if (!each.equals(actual.file())) {
+                    folder.delete(each);
+                }
+            }
+            folder.sync();
+        }
+        return new JournalBounds(folder, actual);
+    }
+
+    /** Durably deletes the file, before the segments of a closed store are replaced. */
+    static void delete(Folder folder) throws IOException {
+        for (String each : in(folder)) {
+            folder.delete(each);
+            folder.sync();
+        }
+    }
+
+    private static List<String> in(Folder folder) throws IOException {
+        return folder.list().stream().filter(JournalBounds::isName).sorted().toList();
+    }
+
+    /** Durably includes a new segment, whose own name is durable and which has no records yet. */
+    void extendTo(long newest) throws IOException {
+        if (move(0, newest)) {
+            folder.sync();
+        }
+    }
+
+    /** Excludes the segments before one. The caller syncs the folder before it deletes them. */
+    void shrinkTo(long oldest) throws IOException {
+        move(oldest, 0);
+    }
+
+    private synchronized boolean move(long oldest, long newest) throws IOException {
+        Range before = stated;
+        if (before == null) {
+            return false;
+        }
+        Range after = new Range(Math.max(oldest, before.oldest), Math.max(newest, before.newest));
+        if (after.equals(before)) {
+            return false;
+        }
+        try {
+            folder.rename(before.file(), after.file());
+        } catch (NoSuchFileException lost) {
+            folder.create(after.file()).close();
+        }
+        stated = after;
+        return true;
+    }
+}
