@@ -1,6 +1,7 @@
 package dev.reknit.cli.command;
 
 import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.inspect.Checkpoint;
 import dev.reknit.cli.inspect.PointInTime;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.Backup;
@@ -58,7 +59,8 @@ final class BackupChoice {
                 each.backup().source(),
                 each.sourceId().isEmpty()
                         ? each.path() + " (by --backup " + each.backup().number() + ")"
-                        : each.path() + "#" + each.sourceId() + " (host " + each.host() + ")"));
+                        : each.path() + "#" + each.sourceId() + " (host " + each.host() + ", last backed up "
+                                + Checkpoint.text(each.backup().ended()) + ")"));
         if (sources.size() > 1) {
             throw new CannotException("There are backups of several folders; select one with --of: "
                     + Texts.plain(String.join(", ", sources.values())) + ".");

@@ -6,7 +6,9 @@ import dev.reknit.cli.state.State;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.StoredStates.StoredState;
 import dev.reknit.runtime.encoding.StateNode;
+import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.Operations;
 import dev.reknit.workflow.internal.RunReader;
@@ -14,6 +16,7 @@ import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -55,6 +58,19 @@ public final class SavedRuns implements RunReader {
         if (damage != null) {
             throw new CannotException(damage);
         }
+        paused |= isRestored(store)
+                && runs.values().stream()
+                        .anyMatch(each -> !each.summary().run().state().hasEnded());
+    }
+
+    /** Returns whether the next start will hold back the unfinished runs. */
+    private static boolean isRestored(Store store) {
+        try {
+            Folder files = store.files();
+            return files != null && !files.list().contains(StoreLayout.WORKFLOWS);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns the process that has the store open; empty if there certainly is none. */
@@ -84,7 +100,7 @@ public final class SavedRuns implements RunReader {
         }
         State state = ObjectState.of(stored, holdings).state();
         Fields shard = new Fields(state, state.root());
-        paused |= Boolean.parseBoolean(shard.text("paused"));
+        paused |= Boolean.parseBoolean(shard.text("paused")) || shard.hasElements("restored");
         Map<StateNode, StateNode> histories = shard.map("records");
         Map<StateNode, StateNode> owners = shard.map("owners");
         for (StateNode each : shard.map("runs").values()) {
@@ -183,6 +199,12 @@ public final class SavedRuns implements RunReader {
 
         long number(String name) {
             return Long.parseLong(text(name));
+        }
+
+        /** An earlier release may have saved the object without the field. */
+        boolean hasElements(String name) {
+            return ((StateNode.Fields) state.resolved(object)).fields().containsKey(name)
+                    && !((StateNode.Elements) get(name)).elements().isEmpty();
         }
 
         Map<StateNode, StateNode> map(String name) {

@@ -9,6 +9,8 @@ import dev.reknit.runtime.durable.StoreBackups;
 import dev.reknit.runtime.durable.StoreRestore;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.workflow.internal.Operations;
+import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.WorkflowCode;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -86,5 +88,52 @@ class RestoredWorkflowTest extends FolderFixture {
         open(folder);
         assertThat(store.isPaused()).isFalse();
         assertThat(events.withCode(WorkflowCode.WORKFLOW_STORE_RESTORED)).hasSize(2);
+    }
+
+    @Test
+    void runThatStartsAfterTheRestore_isNotPaused() throws Exception {
+        restoreTo("new");
+        open("new");
+        Workflows.start(() -> script.nap("later"));
+
+        open("new");
+
+        assertThat(store.claim(Set.of("script#1", "nap#1"), 9, true))
+                .extracting(RunStore.StoredRun::key)
+                .containsExactly("later");
+        assertThat(store.isPaused()).isTrue();
+        store.setPaused(false);
+        assertThat(store.claim(Set.of("script#1"), 9, true))
+                .extracting(RunStore.StoredRun::key)
+                .containsExactly("k");
+    }
+
+    @Test
+    void restoredStoreWithOnlyEndedRuns_isNotPaused() throws Exception {
+        run();
+        restoreTo("new");
+
+        open("new");
+
+        assertThat(store.isPaused()).isFalse();
+        assertThat(events.withCode(WorkflowCode.WORKFLOW_STORE_RESTORED)).isEmpty();
+    }
+
+    @Test
+    void endOfTheLastRestoredRun_endsThePause() throws Exception {
+        restoreTo("new");
+        open("new");
+
+        new Operations(store).abandon("script", "k");
+
+        assertThat(store.isPaused()).isFalse();
+    }
+
+    private void restoreTo(String target) throws Exception {
+        Backup backup = StoreBackups.backUp(backups, journal(), BackupOptions.DEFAULTS);
+        close();
+        try (Folder folder = DiskFolder.open(root.resolve(target))) {
+            new StoreRestore(backups, backup.source(), null).all(backup, folder);
+        }
     }
 }

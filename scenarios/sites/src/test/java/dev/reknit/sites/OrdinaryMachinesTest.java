@@ -74,10 +74,26 @@ class OrdinaryMachinesTest extends Places {
         return Path.of(URI.create(at(folder).toUri() + escaped));
     }
 
+    @Test
+    void unusableTemporaryFolder_isNamedWithTheRemedyAndIsNoDamage() throws Exception {
+        write("data/text", "compressible ".repeat(1_000));
+        reknit(0, "backup", at("data"), "--to", repository);
+        String option = "-Djava.io.tmpdir=" + write("no-folder", "");
+
+        assertThat(java(3, option, Reknit.class, "restore", repository, "--to", at("again")))
+                .contains("cannot be unpacked to " + at("no-folder"), "JAVA_OPTS")
+                .doesNotContain("Internal error", "damaged");
+    }
+
     private String inTheCLocale(Class<?> main, Object... arguments) throws Exception {
+        return java(0, "-Djava.io.tmpdir=" + above, main, arguments);
+    }
+
+    private String java(int code, String option, Class<?> main, Object... arguments) throws Exception {
         ProcessBuilder command = new ProcessBuilder(
                 System.getProperty("java.home") + "/bin/java",
                 "-XX:TieredStopAtLevel=1",
+                option,
                 "-cp",
                 System.getProperty("java.class.path"),
                 main.getName());
@@ -86,7 +102,7 @@ class OrdinaryMachinesTest extends Places {
         Process process =
                 command.directory(above.toFile()).redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
+        assertThat(process.waitFor()).as(said).isEqualTo(code);
         return said;
     }
 

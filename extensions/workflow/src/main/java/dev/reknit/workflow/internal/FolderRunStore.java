@@ -53,8 +53,10 @@ public final class FolderRunStore implements RunStore {
     /** Unowned runs by workflow, and the ended ones. */
     private final Map<String, NavigableSet<StoredRun>> queues = new ConcurrentHashMap<>();
 
-    private final RestoreGuard guard;
     private volatile boolean paused;
+
+    /** False once no restored run is left, so that the shards need not be asked. */
+    private volatile boolean mayHaveRestored = true;
 
     /** Recovers the runs of a named store. */
     public FolderRunStore(String store) {
@@ -64,14 +66,17 @@ public final class FolderRunStore implements RunStore {
             }
             forEach(this::enqueue);
             paused = shards.get(0).isPaused();
-            guard = new RestoreGuard(Stores.of(environment).named(store));
-            if (!guard.isApproved()) {
-                if (counts().isEmpty()) {
-                    guard.approve();
-                } else {
-                    paused = true;
-                    environment.publish(WorkflowCode.WORKFLOW_STORE_RESTORED.with(store));
+            RestoreGuard guard = new RestoreGuard(Stores.of(environment).named(store));
+            if (guard.isRestored()) {
+                for (RunShard each : shards) {
+                    if (read(each, RunShard::hasUnfinished)) {
+                        each.holdUnfinished();
+                    }
                 }
+                guard.markHandled();
+            }
+            if (hasRestored()) {
+                environment.publish(WorkflowCode.WORKFLOW_STORE_RESTORED.with(store));
             }
         } catch (RuntimeException failure) {
             close();
@@ -316,7 +321,7 @@ public final class FolderRunStore implements RunStore {
     }
 
     private Optional<StoredRun> take(RunShard shard, @Nullable StoredRun run) {
-        if (run == null || !run.isActive() || shard.isOwned(run, session)) {
+        if (run == null || !run.isActive() || shard.isOwned(run, session) || shard.isRestored(run)) {
             return Optional.empty();
         }
         if (run.due() > now()) {
@@ -464,15 +469,27 @@ public final class FolderRunStore implements RunStore {
     @Override
     public synchronized void setPaused(boolean value) {
         shards.get(0).setPaused(value);
-        if (!value) {
-            guard.approve();
+        if (!value && hasRestored()) {
+            for (RunShard each : shards) {
+                if (read(each, RunShard::hasRestored)) {
+                    each.releaseRestored();
+                }
+            }
+            forEach(this::enqueue); // A claim drops the queue entry of a run that it may not take.
         }
         paused = value;
     }
 
+    private boolean hasRestored() {
+        if (mayHaveRestored && shards.stream().noneMatch(each -> read(each, RunShard::hasRestored))) {
+            mayHaveRestored = false;
+        }
+        return mayHaveRestored;
+    }
+
     @Override
     public boolean isPaused() {
-        return paused;
+        return paused || hasRestored();
     }
 
     @Override

@@ -19,18 +19,18 @@ final class RestoreGuard {
         folder = store.isStandby() ? null : store.files();
     }
 
-    /** Returns whether runs may resume without an operator's decision. */
-    boolean isApproved() {
+    /** Returns whether the store is new, or was restored since {@link #markHandled}. */
+    boolean isRestored() {
         try {
-            return folder == null || folder.list().contains(StoreLayout.WORKFLOWS);
+            return folder != null && !folder.list().contains(StoreLayout.WORKFLOWS);
         } catch (IOException failure) {
             throw StoreException.on("Cannot list the files in " + folder, failure);
         }
     }
 
-    /** Lets runs resume until the next restore. */
-    void approve() {
-        if (folder == null || isApproved()) {
+    /** Records that the restored runs are durably held back, so that later runs are not. */
+    void markHandled() {
+        if (folder == null) {
             return;
         }
         try (DataFile file = folder.create(StoreLayout.WORKFLOWS)) {

@@ -9,10 +9,12 @@ import dev.reknit.runtime.internal.StoreChoice;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -34,6 +36,9 @@ final class RunShard implements StoreChoice {
 
     /** The messages for each key, in the order of their commits. */
     private final Map<String, Map<UUID, Letter>> letters = new HashMap<>();
+
+    /** The unfinished runs that a restore has brought back, and that wait for an operator. */
+    private final Set<UUID> restored = new HashSet<>();
 
     private boolean paused;
 
@@ -192,6 +197,9 @@ final class RunShard implements StoreChoice {
     @Journaled
     void put(String id, StoredRun run, @Nullable UUID owner) {
         runs.put(id, run);
+        if (run.state().hasEnded()) {
+            restored.remove(run.id());
+        }
         if (owner == null) {
             owners.remove(run.id());
         } else {
@@ -217,6 +225,38 @@ final class RunShard implements StoreChoice {
         runs.remove(id);
         records.remove(run);
         letters.remove(id);
+    }
+
+    /** Holds back the runs that are unfinished now. */
+    @Journaled
+    void holdUnfinished() {
+        for (StoredRun each : runs.values()) {
+            if (!each.state().hasEnded()) {
+                restored.add(each.id());
+            }
+        }
+    }
+
+    @Journaled
+    void releaseRestored() {
+        restored.clear();
+    }
+
+    boolean isRestored(StoredRun run) {
+        return restored.contains(run.id());
+    }
+
+    boolean hasUnfinished() {
+        for (StoredRun each : runs.values()) {
+            if (!each.state().hasEnded()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean hasRestored() {
+        return !restored.isEmpty();
     }
 
     @Journaled

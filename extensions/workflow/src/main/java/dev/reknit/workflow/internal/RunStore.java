@@ -101,10 +101,10 @@ public interface RunStore extends AutoCloseable {
     /** Deletes some ended runs that are due, each atomically with its records, and returns their number. */
     int purge(int limit);
 
-    /** Durably stops or allows claims by all processes. */
+    /** Durably stops or allows claims by all processes. Allowing them also releases the runs that a restore holds back. */
     void setPaused(boolean paused);
 
-    /** Returns whether claims are stopped. */
+    /** Returns whether claims are stopped, of all runs or of those that a restore holds back. */
     boolean isPaused();
 
     /** Gives up all runs that this process still owns. */

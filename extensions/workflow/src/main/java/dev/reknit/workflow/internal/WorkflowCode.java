@@ -19,7 +19,7 @@ public enum WorkflowCode implements Condition {
             Severity.WARN, "workflow store failed, runs resume when it recovers", "store reason", "check the store"),
     WORKFLOW_STORE_RESTORED(
             Severity.WARN,
-            "runs are paused because the store was restored or copied",
+            "unfinished runs are paused because the store was restored or copied",
             "store",
             "check which steps would repeat, then resume with reknit runs"),
     WORKFLOW_BEAN_FAILED(

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.backup;
 
 import dev.reknit.runtime.store.DataFile;
+import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.ReadFile;
 import dev.reknit.runtime.store.ReadFolder;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The files of a store as backups have them, to be read like those of a store that nobody writes to. For one thread at a time. */
 final class BackupFolder extends ReadFolder {
@@ -23,6 +25,11 @@ final class BackupFolder extends ReadFolder {
     private final PieceReader reader;
     private final String place;
 
+    /** Null to read every chunk from the repository. */
+    private @Nullable Folder original;
+
+    private long lastKnownPack;
+
     /** The chunks that were read last. A view of a store opens a pack of objects anew for each of its blocks. */
     private final Map<PieceId, byte[]> cached = new LinkedHashMap<>(16, 0.75F, true);
 
@@ -32,6 +39,16 @@ final class BackupFolder extends ReadFolder {
         this.files = new TreeMap<>(files);
         this.reader = reader;
         this.place = place;
+    }
+
+    /**
+     * Saves downloads: a chunk in a pack up to the given one is taken from the store's own file, if the bytes there have
+     * the chunk's hash. The content stays exactly that of the backup.
+     */
+    BackupFolder preferring(Folder store, long lastPack) {
+        original = store;
+        lastKnownPack = lastPack;
+        return this;
     }
 
     @Override
@@ -46,7 +63,7 @@ final class BackupFolder extends ReadFolder {
             throw new NoSuchFileException(name);
         }
         entry.pieces().forEach(reader::checkIsThere);
-        return new PieceFile(entry);
+        return new PieceFile(name, entry);
     }
 
     @Override
@@ -61,10 +78,11 @@ final class BackupFolder extends ReadFolder {
         return place;
     }
 
-    private byte[] chunk(PieceId id) throws IOException {
+    private byte[] chunk(PieceId id, String file, long offset) throws IOException {
         byte[] chunk = cached.get(id);
         if (chunk == null) {
-            chunk = reader.bytes(id);
+            chunk = fromOriginal(id, file, offset);
+            chunk = chunk == null ? reader.bytes(id) : chunk;
             cached.put(id, chunk);
             cachedBytes += chunk.length;
             for (Iterator<byte[]> oldest = cached.values().iterator();
@@ -76,8 +94,23 @@ final class BackupFolder extends ReadFolder {
         return chunk;
     }
 
-    /** The pieces of a file, one behind the other, then 0 up to its size. */
+    private byte @Nullable [] fromOriginal(PieceId id, String name, long offset) {
+        PieceIndex.Place stored = reader.checkIsThere(id);
+        if (original == null || stored.pack() > lastKnownPack) {
+            return null;
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(stored.length());
+        try (DataFile file = original.open(name)) {
+            file.read(offset, bytes);
+        } catch (IOException prunedOrUnreadable) {
+            return null;
+        }
+        return PieceId.of(bytes.clear()).equals(id) ? bytes.array() : null;
+    }
+
+    /** The chunks of a file in their order, then zeros up to its size. */
     private final class PieceFile extends ReadFile {
+        private final String name;
         private final long size;
         private final List<PieceId> pieces;
 
@@ -87,7 +120,8 @@ final class BackupFolder extends ReadFolder {
         private int loaded = -1;
         private byte[] piece = {};
 
-        PieceFile(Entry entry) {
+        PieceFile(String name, Entry entry) {
+            this.name = name;
             size = entry.size();
             pieces = entry.pieces();
             ends = new long[pieces.size()];
@@ -134,7 +168,7 @@ final class BackupFolder extends ReadFolder {
 
         private void load(int index) throws IOException {
             if (index != loaded) {
-                piece = chunk(pieces.get(index));
+                piece = chunk(pieces.get(index), name, index == 0 ? 0 : ends[index - 1]);
                 loaded = index;
             }
         }

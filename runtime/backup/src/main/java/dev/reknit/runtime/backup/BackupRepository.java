@@ -98,7 +98,8 @@ public final class BackupRepository implements AutoCloseable {
 
     /**
      * Identifies sources by their path and a label from now on. Without a label, a folder is identified by its path and
-     * the host name, and a store by its path and its id. Use one where the host name changes, as in containers.
+     * the host name, and a store by its id. Use one where the host name changes, as in containers. A restored copy of a
+     * store is always another source than its original.
      *
      * @param label empty for none
      * @return this repository
@@ -230,7 +231,7 @@ public final class BackupRepository implements AutoCloseable {
     public Backup backUpStore(Folder store, BackupOptions options) {
         return attempt(
                 "back up the store in " + store,
-                () -> write(store.toString(), store, options, (known, writer) -> {
+                () -> write(Sources.location(store), store, options, (known, writer) -> {
                     StoreBackup backup = known.store(store, "", writer);
                     for (Entry each : backup.run().values()) {
                         writer.add(each);
@@ -252,13 +253,9 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     private BackupRun.Source source(Catalog catalog, String path, @Nullable Folder store) throws IOException {
-        long storeId = store == null || !label.isEmpty() ? 0 : StoreLayout.id(store);
-        String owner = !label.isEmpty()
-                ? "label " + label
-                : store != null ? "store " + storeId : "host " + SharedFiles.thisHost();
-        String id = Origin.id(path, owner);
         try (PieceReader reader = storage.reader()) {
-            return new BackupRun.Source(catalog.nameOf(path, id, storeId, reader), id, store != null, holdsSavepoints);
+            Sources.Match match = new Sources(catalog, reader, label).of(path, store);
+            return new BackupRun.Source(match.name(), match.id(), store != null, holdsSavepoints);
         }
     }
 
@@ -275,7 +272,7 @@ public final class BackupRepository implements AutoCloseable {
     public String sourceOf(Folder store) {
         return attempt(
                 "identify " + store,
-                () -> source(storage.catalog(), store.toString(), store).name());
+                () -> source(storage.catalog(), Sources.location(store), store).name());
     }
 
     /** Names a backup, so that retention keeps it. */
@@ -477,7 +474,7 @@ public final class BackupRepository implements AutoCloseable {
         return new Details(
                 backup,
                 Origin.path(backup.source()),
-                manifest.origin().id(),
+                manifest.origin().sourceId(),
                 manifest.origin().host(),
                 manifest.key(),
                 storeId,

@@ -19,8 +19,11 @@ final class BackupRun {
     /** After so many packs the progress is saved, so that an interrupted backup continues from there. */
     private static final int PACKS = 4;
 
-    /** Each backup of a folder reads back so much of the previous one; each time another part. */
+    /** Each backup reads back so much of the previous one; each time another part. */
     private static final long SCRUB_BYTES = 16 << 20;
+
+    /** The same for a remote repository, where downloads cost money. */
+    private static final long REMOTE_SCRUB_BYTES = 512 << 10;
 
     private final Storage storage;
     private final Catalog catalog;
@@ -102,7 +105,7 @@ final class BackupRun {
         }
     }
 
-    /** Damaged chunks leave the index here, so this backup stores them again. Stores are read back as a whole later. */
+    /** Damaged chunks leave the index here, so this backup stores them again. */
     private void reportDamage(PieceReader reader, BackupVerification verification) throws IOException {
         catalog.damaged()
                 .forEach((lost, text) -> writer.problem(
@@ -117,12 +120,13 @@ final class BackupRun {
 
     private List<PieceId> sample(Set<PieceId> pieces, PieceReader reader) {
         long total = pieces.stream().mapToLong(reader::length).sum();
-        long slices = kind == BackupKind.FULL ? 1 : total / SCRUB_BYTES + 1;
+        long sliceBytes = reader.isRemote() ? REMOTE_SCRUB_BYTES : SCRUB_BYTES;
+        long slices = kind == BackupKind.FULL ? 1 : total / sliceBytes + 1;
         long slice = new SplittableRandom(number).nextLong(slices);
         List<PieceId> sample = new ArrayList<>();
         long at = 0;
         for (PieceId each : pieces) {
-            if (slices == 1 || at / SCRUB_BYTES == slice || reader.length(each) == 0) {
+            if (slices == 1 || at / sliceBytes == slice || reader.length(each) == 0) {
                 sample.add(each);
             }
             at += reader.length(each);

@@ -7,8 +7,6 @@ import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.PackedRecord;
 import dev.reknit.runtime.store.StoreCorruptException;
-import dev.reknit.runtime.store.StoreException;
-import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.internal.Parallel;
 import dev.reknit.runtime.store.internal.RemoteFolder;
 import java.io.IOException;
@@ -139,43 +137,5 @@ final class Catalog {
                 .filter(each -> each != 0)
                 .findFirst()
                 .orElse(0);
-    }
-
-    /**
-     * Returns the {@link Backup#source} for a source, which no other source of the repository has.
-     *
-     * @param storeId has to match for backups that predate ids to be continued; 0 to continue them anyway
-     */
-    String nameOf(String path, String id, long storeId, PieceReader reader) throws IOException {
-        for (Manifest each : all()) {
-            if (each.origin().id().equals(id)) {
-                return each.backup().source();
-            }
-        }
-        for (Manifest each : all()) {
-            if (each.backup().source().equals(path) && !canContinue(each, storeId, reader)) {
-                return path + "#" + id;
-            }
-        }
-        boolean isInAFolder = stores(path).stream()
-                .anyMatch(each -> !each.mark().path().isEmpty() && each.mark().id() != storeId);
-        return isInAFolder ? path + "#" + id : path;
-    }
-
-    /** A named backup may be of a former store; retention leaves it alone. */
-    private boolean canContinue(Manifest manifest, long storeId, PieceReader reader) throws IOException {
-        if (!manifest.origin().id().isEmpty()) {
-            return false;
-        }
-        if (storeId == 0 || !manifest.isFinished() || !manifest.backup().name().isEmpty()) {
-            return true;
-        }
-        try {
-            Manifest.StorePart store = manifest.stores().findFirst().orElse(null);
-            return store != null
-                    && StoreLayout.id(new BackupFolder(store.files(reader), reader, folder.toString())) == storeId;
-        } catch (StoreException damage) {
-            return false;
-        }
     }
 }

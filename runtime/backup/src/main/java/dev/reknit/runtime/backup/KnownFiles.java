@@ -53,6 +53,13 @@ final class KnownFiles {
                 .flatMap(Manifest::stores)
                 .filter(each -> each.mark().path().equals(path))
                 .forEach(each -> each.files(reader).forEach(files::putIfAbsent));
-        return new StoreBackup(store, path, files, writer, reader, keys);
+        long lastKnownPack = reader.isRemote()
+                ? bases.stream()
+                        .filter(Manifest::isFinished)
+                        .mapToLong(each -> each.origin().lastPack())
+                        .max()
+                        .orElse(0)
+                : 0;
+        return new StoreBackup(store, path, files, writer, reader, keys, lastKnownPack);
     }
 }

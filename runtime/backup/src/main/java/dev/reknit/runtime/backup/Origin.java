@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * The identities behind a backup, and the figures by which a sudden loss is recognized.
  *
  * @param repository the random id of the repository; 0 in backups that predate ids
- * @param id identifies the source; empty in backups that predate ids
+ * @param id the {@link #sourceId}, followed by the {@link #placeId} if that differs; empty in backups that predate ids
  * @param lastPack the highest pack number so far, which is not reused even if that pack is lost
  * @param audited false if a store could not be checked for missing files, for lack of its keys
  * @param otherBytes the size of the files that belong to no store; -1 if such files were not looked at
@@ -44,6 +44,21 @@ record Origin(
         return PieceId.of(ByteBuffer.wrap(FileNames.encode(path + "\0" + owner)))
                 .toString()
                 .substring(0, ID_DIGITS);
+    }
+
+    /** Returns the id that the source got at its first path. */
+    String sourceId() {
+        return id.substring(0, Math.min(ID_DIGITS, id.length()));
+    }
+
+    /** Returns the id that is derived from the path at which this backup found the source. */
+    String placeId() {
+        return id.substring(Math.max(0, id.length() - ID_DIGITS));
+    }
+
+    /** Identifies the host and path of this backup, by which the clones of a store differ. */
+    String place() {
+        return host + " " + placeId();
     }
 
     /** Strips the id from a {@link Backup#source}. */

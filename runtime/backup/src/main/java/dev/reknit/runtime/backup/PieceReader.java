@@ -6,6 +6,7 @@ import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.PackedRecord;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.internal.RemoteFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -72,6 +73,11 @@ final class PieceReader implements AutoCloseable {
     /** Reports the size of each chunk that is read, so that a rate limit covers verification too. */
     void onRead(LongConsumer listener) {
         onRead = listener;
+    }
+
+    /** Returns whether reading a chunk downloads it. */
+    boolean isRemote() {
+        return folder instanceof RemoteFolder;
     }
 
     PieceIndex index() {

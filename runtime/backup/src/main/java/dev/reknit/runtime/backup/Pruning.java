@@ -42,13 +42,13 @@ final class Pruning {
                     .map(Manifest::backup)
                     .toList()));
         }
-        // Clones of one store share its id. If their positions cross, each host keeps its own backups.
+        // Clones of one store share its id. If their positions cross, each keeps its own backups.
         for (int i = 1; i < same.size(); i++) {
-            String host = same.get(i).origin().host();
+            String place = same.get(i).origin().place();
             if (same.get(i).backup().position() < same.get(i - 1).backup().position()
-                    && !host.equals(same.get(i - 1).origin().host())) {
+                    && !place.equals(same.get(i - 1).origin().place())) {
                 kept.addAll(retention.kept(same.stream()
-                        .filter(each -> each.origin().host().equals(host))
+                        .filter(each -> each.origin().place().equals(place))
                         .map(Manifest::backup)
                         .toList()));
             }

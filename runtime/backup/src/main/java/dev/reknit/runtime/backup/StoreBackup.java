@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Backs up a store that may be in use, and verifies the copy by reading it back. Immutable files that an earlier backup
- * has are taken from there, so local damage to them does not propagate.
+ * has are taken from there, so local damage to them does not propagate. From a remote repository, only the new chunks
+ * are read back; {@link BackupRun} samples the others.
  */
 final class StoreBackup {
     private static final int HEADER = 128;
@@ -36,6 +37,10 @@ final class StoreBackup {
     private final String path;
     private final PieceReader reader;
     private final @Nullable KeyProvider keys;
+
+    /** The last pack whose chunks need not be downloaded; 0 for none. */
+    private final long lastKnownPack;
+
     private final SortedMap<String, Entry> files = new TreeMap<>();
     private long position;
     private boolean audited = true;
@@ -47,7 +52,9 @@ final class StoreBackup {
             Map<String, Entry> known,
             BackupWriter writer,
             PieceReader reader,
-            @Nullable KeyProvider keys) {
+            @Nullable KeyProvider keys,
+            long lastKnownPack) {
+        this.lastKnownPack = lastKnownPack;
         this.store = store;
         this.path = path;
         this.known = known;
@@ -107,7 +114,7 @@ final class StoreBackup {
             position = Math.max(position, each.next() - 1);
         }
         writer.flush();
-        return new BackupFolder(files, reader, store.toString());
+        return new BackupFolder(files, reader, store.toString()).preferring(store, lastKnownPack);
     }
 
     private List<Flaw> flaws(Folder copy) {

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param position the site has the log at least up to here
  * @param asOfMillis nothing after that position was acknowledged before this time
  * @param isLast whether the holder has shut down cleanly
+ * @param letsRunsResume whether a takeover is no worse for workflow runs than a crash: no call is acknowledged before the
+ *     site has it, and the holder's own runs need no approval after a restore
  */
 record Heartbeat(
         Terms.Term term,
@@ -28,7 +30,8 @@ record Heartbeat(
         Duration interval,
         long position,
         long asOfMillis,
-        boolean isLast) {
+        boolean isLast,
+        boolean letsRunsResume) {
     static final String PREFIX = "alive-";
 
     /** The interval of holders without this object, which send empty tails instead. */
@@ -46,6 +49,7 @@ record Heartbeat(
             out.writeLong(position);
             out.writeLong(asOfMillis);
             out.writeBoolean(isLast);
+            out.writeBoolean(letsRunsResume);
         }));
     }
 
@@ -64,7 +68,8 @@ record Heartbeat(
                     Duration.ofMillis(in.readLong()),
                     in.readLong(),
                     in.readLong(),
-                    in.readBoolean());
+                    in.readBoolean(),
+                    in.available() > 0 && in.readBoolean());
         } catch (IOException damaged) {
             return null;
         }

@@ -85,6 +85,9 @@ final class Shipping implements ShippingListener {
                 lease == null ? Terms.Guard.NONE : lease.guard(),
                 settings.heartbeat(site),
                 SystemTime.INSTANCE);
+        if (settings.maxLossNanos() == 0) {
+            tenure.shipSynchronously();
+        }
         shipper = new Shipper(store, site, tenure, environment.clock(), settings.keys(), this);
         // With a limit, each restart without the site would add as much again to what may be lost.
         needsSite = tenure.isNew() || settings.maxLossNanos() != Long.MAX_VALUE;

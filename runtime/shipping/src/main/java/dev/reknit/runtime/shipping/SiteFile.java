@@ -9,8 +9,8 @@ import java.nio.file.NoSuchFileException;
 import java.util.concurrent.FutureTask;
 
 /**
- * Reads an object of a site by ranges. A header and one record are fetched exactly. Further reads go through cached
- * blocks, and the following blocks are fetched in parallel once the access is sequential.
+ * Reads an object of a site by ranges. A header, one record and the first large chunks are fetched exactly. Further
+ * reads go through cached blocks, and the following blocks are fetched in parallel once the access is sequential.
  */
 final class SiteFile extends ReadFile {
     private static final int BLOCK = 1 << 20;
@@ -22,6 +22,7 @@ final class SiteFile extends ReadFile {
     private final long size;
     private final ObjectCache<Range, FutureTask<byte[]>> cache;
     private int reads;
+    private long exactBytes;
     private long lastBlock = -BLOCK;
 
     record Range(String object, long offset, int length) {}
@@ -36,7 +37,8 @@ final class SiteFile extends ReadFile {
     @Override
     public synchronized int read(long position, ByteBuffer into) throws IOException {
         long end = Math.min(size, position + into.remaining());
-        boolean isExact = size > SMALL && reads++ < EXACT_READS;
+        boolean isExact = size > SMALL && (reads++ < EXACT_READS || (end - position >= SMALL && exactBytes < BLOCK));
+        exactBytes += isExact ? Math.max(0, end - position) : 0;
         long at = position;
         while (at < end) {
             Range range = isExact ? new Range(name, at, (int) (end - at)) : blockAt(at);

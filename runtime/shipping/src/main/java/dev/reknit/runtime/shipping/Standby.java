@@ -206,10 +206,20 @@ public final class Standby implements AutoCloseable {
             }
             Shipment shipment = shipment(last, term.token());
             adopt(term, last);
+            if (losesNothing(term, last)) {
+                SmallFiles.replace(folder, StoreLayout.WORKFLOWS, new byte[0]);
+            }
             Ticket.NONE.holding(term, site).saveIn(folder);
             release(folder);
             return shipment;
         }
+    }
+
+    /** Returns whether a state has every call that the displaced holder has acknowledged. */
+    private boolean losesNothing(Term takeover, Manifest state) throws IOException {
+        long displaced = takeover.token() - 1;
+        Heartbeat beat = Heartbeat.read(site, displaced);
+        return !isEarlierState && beat != null && beat.letsRunsResume() && beat.position() <= state.position();
     }
 
     /** Without this check, the loss of the newest object would silently yield the state before it. */

@@ -6,6 +6,7 @@ import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.StoreFailedException;
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.SmallFiles;
 import dev.reknit.runtime.time.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +39,7 @@ final class Tenure {
     private final Duration heartbeat;
     private final Clock clock;
     private final String place;
+    private volatile boolean isSynchronous;
     private Ticket ticket;
     private long shippedPosition;
     private long shippedMillis;
@@ -203,12 +205,33 @@ final class Tenure {
     }
 
     private void send(Term term, boolean isLast) throws IOException {
+        boolean letsRunsResume = isSynchronous && hasWorkflowMark();
         Heartbeat beat;
         synchronized (this) {
             beat = new Heartbeat(
-                    term, place, clock.instant().toEpochMilli(), heartbeat, shippedPosition, shippedMillis, isLast);
+                    term,
+                    place,
+                    clock.instant().toEpochMilli(),
+                    heartbeat,
+                    shippedPosition,
+                    shippedMillis,
+                    isLast,
+                    letsRunsResume);
         }
         beat.send(site);
+    }
+
+    private boolean hasWorkflowMark() {
+        try {
+            return SmallFiles.read(folder, StoreLayout.WORKFLOWS) != null;
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    /** Declares, before the first term, that no call is acknowledged before the site has it. */
+    void shipSynchronously() {
+        isSynchronous = true;
     }
 
     static String holder(Folder folder) {

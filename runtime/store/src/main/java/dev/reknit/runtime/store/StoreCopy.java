@@ -71,6 +71,7 @@ public final class StoreCopy {
             }
             copy.finish();
             JournalBounds.reset(to);
+            CopyId.assign(to);
         } catch (IOException e) {
             throw new StoreException("Cannot copy the store in " + from + " to " + to + ": " + Advice.on(e) + ".", e);
         }

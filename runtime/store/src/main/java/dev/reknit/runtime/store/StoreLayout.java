@@ -29,14 +29,15 @@ public final class StoreLayout {
     /** The file with the id of the repository that scheduled backups go to. */
     public static final String REPOSITORY = "backup-repository";
 
-    /** The file that lets workflows resume. Copies lack it and a restore deletes it, so their runs start paused. */
+    /** The file that lets workflows resume. Copies lack it and a restore deletes it, so their unfinished runs start paused. */
     public static final String WORKFLOWS = "resume-workflows";
 
     /** The folder that a file system keeps at its root, and that does not make a volume used. */
     public static final String LOST_AND_FOUND = "lost+found";
 
     private static final Pattern NUMBERED = Pattern.compile("(00\\d{18})(\\.[a-z]+)");
-    private static final Set<String> LOCAL = Set.of(LOCK, TICKET, REPOSITORY, WORKFLOWS, FolderStore.STANDBY);
+    private static final Set<String> LOCAL =
+            Set.of(LOCK, TICKET, REPOSITORY, WORKFLOWS, CopyId.FILE, FolderStore.STANDBY);
     private static final Set<String> TEMPORARY = Set.of("segment", "next", "snapshot", "restore", "mended");
     private static final String TMP = ".tmp";
     private static final ByteBuffer MAGIC =
@@ -119,6 +120,11 @@ public final class StoreLayout {
             }
         }
         return 0;
+    }
+
+    /** Returns the text that distinguishes a restored or copied store from its original; empty for an original. */
+    public static String copyId(Folder folder) throws IOException {
+        return CopyId.of(folder);
     }
 
     /**

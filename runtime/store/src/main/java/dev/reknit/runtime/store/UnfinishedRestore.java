@@ -46,6 +46,9 @@ public final class UnfinishedRestore implements Folder {
             folder.delete(StoreLayout.WORKFLOWS);
             folder.sync();
         }
+        if (!names.contains(MARK)) {
+            CopyId.keep(folder);
+        }
         if (names.contains(UNBORN)) {
             folder.delete(UNBORN);
         }
@@ -79,6 +82,7 @@ public final class UnfinishedRestore implements Folder {
     public void finish() throws IOException {
         folder.sync();
         JournalBounds.reset(this);
+        CopyId.assign(this);
         folder.delete(MARK);
         folder.sync();
     }

@@ -2,6 +2,8 @@ package dev.reknit.runtime.store;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -39,13 +41,11 @@ final class Zstandard {
     /**
      * Undoes that.
      *
-     * @throws IllegalStateException if the library is missing, which is no damage
+     * @throws UncheckedIOException if the library cannot be loaded, which is no damage
      */
     static void expand(ByteBuffer data, byte[] into, int length) throws DataFormatException {
         if (MISSING != null) {
-            throw new IllegalStateException(
-                    "These backups are compressed by Zstandard, whose library cannot be loaded. Use the command line, or add com.github.luben:zstd-jni to the dependencies; it needs a java.io.tmpdir that allows programs",
-                    MISSING);
+            throw new UncheckedIOException(new IOException(explain(MISSING), MISSING));
         }
         byte[] bytes = new byte[data.remaining()];
         data.get(bytes);
@@ -54,7 +54,16 @@ final class Zstandard {
         }
     }
 
-    /** The only class that refers to it. */
+    private static String explain(Throwable failure) {
+        if (failure.getCause() instanceof ClassNotFoundException) {
+            return "they are compressed by Zstandard. Use the command line, or add com.github.luben:zstd-jni to the dependencies";
+        }
+        return "they are compressed by Zstandard, whose native library cannot be unpacked to "
+                + System.getProperty("java.io.tmpdir")
+                + " and loaded from there. Name a folder that is writable and not mounted noexec: -Djava.io.tmpdir=FOLDER, in JAVA_OPTS for the command line";
+    }
+
+    /** The only class that refers to the library. */
     private static final class Library {
         /** Contexts have memory outside of the heap, so a few serve all threads. */
         private static final BlockingQueue<Library> IDLE =

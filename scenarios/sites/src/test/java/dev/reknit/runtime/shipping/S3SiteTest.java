@@ -3,14 +3,27 @@ package dev.reknit.runtime.shipping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Durability;
+import dev.reknit.runtime.backup.Backup;
+import dev.reknit.runtime.backup.BackupOptions;
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.backup.Retention;
+import dev.reknit.runtime.store.FolderStore;
+import dev.reknit.runtime.store.FolderStoreSettings;
+import dev.reknit.runtime.store.LogSettings;
+import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.sites.DamageContract;
 import dev.reknit.sites.RepositoryContract;
 import dev.reknit.sites.ShippingContract;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.gaul.s3proxy.AuthenticationType;
 import org.gaul.s3proxy.S3Proxy;
 import org.jclouds.ContextBuilder;
@@ -125,5 +138,53 @@ class S3SiteTest extends SiteContract {
         assertThatThrownBy(() -> Site.at(address + "hush", null))
                 .hasMessageContaining("allowed: default")
                 .hasMessageNotContaining("hush");
+    }
+
+    @Test
+    void backupAfterOneCall_transfersLittleInBothDirections(@TempDir Path folder) throws IOException {
+        String address = address();
+        Random random = new Random(1);
+        try (FolderStore store = FolderStore.open(
+                folder, FolderStoreSettings.DEFAULTS.withLog(LogSettings.DEFAULTS.withSegmentBytes(4 << 20)))) {
+            byte[] data = new byte[1 << 20];
+            for (int i = 0; i < 16; i++) {
+                random.nextBytes(data);
+                long position = store.append(100, buffer -> buffer.put(data), Durability.SYNC);
+                random.nextBytes(data);
+                store.writeSnapshot(position, output -> output.add(100, buffer -> buffer.put(data)));
+            }
+            Traffic first = backUp(store, address);
+            store.append(100, buffer -> buffer.putInt(1), Durability.SYNC);
+
+            Traffic second = backUp(store, address);
+
+            assertThat(first.down.get()).as("new chunks are read back").isGreaterThan(32 << 20);
+            assertThat(second.up.get()).isLessThan(2 << 20);
+            assertThat(second.down.get()).isBetween(second.up.get() / 2, 5L << 20);
+        }
+    }
+
+    private record Traffic(AtomicLong up, AtomicLong down) {}
+
+    private static Traffic backUp(FolderStore store, String address) throws IOException {
+        Traffic traffic = new Traffic(new AtomicLong(), new AtomicLong());
+        Site site = Site.at(address, null);
+        Site counting = (Site) Proxy.newProxyInstance(
+                Site.class.getClassLoader(), new Class<?>[] {Site.class}, (proxy, method, arguments) -> {
+                    Object result = method.invoke(site, arguments);
+                    if (result instanceof byte[] bytes) {
+                        traffic.down.addAndGet(bytes.length);
+                    } else if (arguments != null && arguments[arguments.length - 1] instanceof byte[] bytes) {
+                        traffic.up.addAndGet(bytes.length);
+                    }
+                    return result;
+                });
+        SiteLock lock = SiteLock.take(counting, Duration.ZERO, SystemTime.INSTANCE);
+        try (BackupRepository backups = BackupRepository.open(new SiteFolder(counting, lock), null)) {
+            Backup backup = backups.backUpStore(store.files(), BackupOptions.DEFAULTS);
+            assertThat(backup.missed()).isEmpty();
+            backups.keep(Retention.of("1 latest"), backup.source());
+        }
+        return traffic;
     }
 }

@@ -1,0 +1,188 @@
+package dev.reknit.runtime.backup;
+
+import dev.reknit.runtime.store.DataFile;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.ReadOnlyFolder;
+import dev.reknit.runtime.store.SharedFiles;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreFiles;
+import dev.reknit.runtime.store.StoreLayout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which source of a repository a folder or store is. Retention applies to each source separately, so two
+ * stores in one source would delete each other's backups. In doubt, a store therefore begins a new source.
+ *
+ * <p>A source is identified by its path and its owner: a label, the id of a store, or else the host. A restored copy
+ * has another owner than its original. A store that appears at another path continues its source if its journal
+ * continues the newest backup, and the former path has no other copy of it.
+ */
+final class Sources {
+    private final Catalog catalog;
+    private final PieceReader reader;
+    private final String label;
+
+    Sources(Catalog catalog, PieceReader reader, String label) {
+        this.catalog = catalog;
+        this.reader = reader;
+        this.label = label;
+    }
+
+    /**
+     * A source of the repository.
+     *
+     * @param name as in {@link Backup#source}; no other source has it
+     * @param id as in {@link Origin#id}
+     */
+    record Match(String name, String id) {}
+
+    /** Returns the location of a store, without symbolic links if it is a folder. */
+    static String location(Folder store) throws IOException {
+        Path folder = folderAt(store.toString());
+        return folder == null ? store.toString() : FileNames.text(folder.toRealPath());
+    }
+
+    private static @Nullable Path folderAt(String location) {
+        try {
+            Path path = FileNames.path(location);
+            return path.isAbsolute() && Files.isDirectory(path) ? path : null;
+        } catch (InvalidPathException url) {
+            return null;
+        }
+    }
+
+    /**
+     * Finds or names the source at a location.
+     *
+     * @param store null unless the source is a store
+     */
+    Match of(String path, @Nullable Folder store) throws IOException {
+        String owner = owner(store);
+        String here = Origin.id(path, owner);
+        for (Manifest each : catalog.all()) {
+            if (each.origin().placeId().equals(here) || each.origin().sourceId().equals(here)) {
+                return match(each, here);
+            }
+        }
+        if (store != null) {
+            for (Manifest each : newestOfEachSource()) {
+                String former = Origin.path(each.backup().source());
+                if (each.origin().sourceId().equals(Origin.id(former, owner)) && hasMoved(store, former, each)) {
+                    return match(each, here);
+                }
+            }
+        }
+        long storeId = store == null || !label.isEmpty() ? 0 : StoreLayout.id(store);
+        boolean isCopy = store != null && !StoreLayout.copyId(store).isEmpty();
+        return new Match(isTaken(path, storeId, isCopy) ? path + "#" + here : path, here);
+    }
+
+    private String owner(@Nullable Folder store) throws IOException {
+        if (store == null) {
+            return label.isEmpty() ? "host " + SharedFiles.thisHost() : "label " + label;
+        }
+        String copy = StoreLayout.copyId(store);
+        return (label.isEmpty() ? "store " + StoreLayout.id(store) : "label " + label)
+                + (copy.isEmpty() ? "" : " copy " + copy);
+    }
+
+    private static Match match(Manifest earlier, String placeId) {
+        String sourceId = earlier.origin().sourceId();
+        return new Match(earlier.backup().source(), sourceId.equals(placeId) ? sourceId : sourceId + placeId);
+    }
+
+    private List<Manifest> newestOfEachSource() {
+        List<Manifest> all = new ArrayList<>(catalog.finished().toList());
+        Collections.reverse(all);
+        Set<String> seen = new HashSet<>();
+        all.removeIf(each -> !seen.add(each.backup().source()));
+        return all;
+    }
+
+    private boolean hasMoved(Folder store, String former, Manifest newest) throws IOException {
+        Path there = folderAt(former);
+        Path here = folderAt(store.toString());
+        if (there != null && here != null && Files.isSameFile(there, here)) {
+            return true;
+        }
+        Manifest.StorePart part = newest.stores()
+                .filter(each -> each.mark().path().isEmpty())
+                .findFirst()
+                .orElse(null);
+        long id = StoreLayout.id(store);
+        return part != null && part.mark().id() == id && !hasStore(there, id) && continues(store, part);
+    }
+
+    /** A folder that cannot be read may have the store. */
+    private static boolean hasStore(@Nullable Path folder, long id) {
+        try {
+            return folder != null && StoreLayout.id(new ReadOnlyFolder(folder)) == id;
+        } catch (IOException unreadable) {
+            return true;
+        }
+    }
+
+    /** Returns whether a store has the last segment of a backup with all its records, or has pruned that segment. */
+    private boolean continues(Folder store, Manifest.StorePart part) throws IOException {
+        try {
+            Map<String, Entry> files = part.files(reader);
+            String last = files.keySet().stream().filter(StoreLayout::isSegment).reduce("", (one, later) -> later);
+            if (last.isEmpty()) {
+                return false;
+            }
+            try (DataFile now = store.open(last);
+                    DataFile then = new BackupFolder(files, reader, "").open(last)) {
+                return StoreFiles.goesOn(then, now, Long.parseLong(last.substring(0, last.indexOf('.'))));
+            } catch (NoSuchFileException pruned) {
+                List<String> segments =
+                        store.list().stream().filter(StoreLayout::isSegment).toList();
+                return !segments.isEmpty() && Collections.min(segments).compareTo(last) > 0;
+            }
+        } catch (StoreException damagedBackup) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns whether another source has a path as its name.
+     *
+     * @param storeId has to match for backups that predate ids to be continued; 0 to continue them anyway
+     */
+    private boolean isTaken(String path, long storeId, boolean isCopy) throws IOException {
+        for (Manifest each : catalog.all()) {
+            if (each.backup().source().equals(path) && (isCopy || !predatesIds(each, storeId))) {
+                return true;
+            }
+        }
+        return catalog.stores(path).stream()
+                .anyMatch(each ->
+                        !each.mark().path().isEmpty() && (isCopy || each.mark().id() != storeId));
+    }
+
+    /** A named backup may be of a former store; retention leaves it alone. */
+    private boolean predatesIds(Manifest manifest, long storeId) throws IOException {
+        if (!manifest.origin().id().isEmpty()) {
+            return false;
+        }
+        if (storeId == 0 || !manifest.isFinished() || !manifest.backup().name().isEmpty()) {
+            return true;
+        }
+        try {
+            Manifest.StorePart store = manifest.stores().findFirst().orElse(null);
+            return store != null && StoreLayout.id(new BackupFolder(store.files(reader), reader, "")) == storeId;
+        } catch (StoreException damage) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package dev.reknit.runtime.store;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.util.HexFormat;
+
+/**
+ * The file that distinguishes a restored or copied store from its original, with which it shares the journal's id. It
+ * has one line: the journal's id, then a blank and a random id if the folder holds a copy. A store without the file is
+ * an original.
+ */
+final class CopyId {
+    static final String FILE = "copy-id";
+    private static final String UNFINISHED = FILE + ".tmp";
+    private static final int MAX_BYTES = 64;
+
+    private CopyId() {}
+
+    /** Returns the id of a copy; empty for an original. A damaged file yields another id, and never that of an original. */
+    static String of(Folder folder) throws IOException {
+        String line = read(folder);
+        return line.isEmpty() || line.matches("\\p{XDigit}{16}\n") ? "" : line;
+    }
+
+    /** Records that the store in a folder is an original, unless it is known as a copy, before a restore replaces it. */
+    static void keep(Folder folder) throws IOException {
+        long journal = StoreLayout.id(folder);
+        if (journal != 0 && read(folder).isEmpty()) {
+            write(folder, hex(journal));
+        }
+    }
+
+    /** Gives a new id to the store that was written into a folder, unless it has replaced a state of itself. */
+    static void assign(Folder folder) throws IOException {
+        String journal = hex(StoreLayout.id(folder));
+        if (!read(folder).startsWith(journal)) {
+            write(folder, journal + " " + hex(StoreEncryption.randomId()));
+        }
+    }
+
+    private static String hex(long id) {
+        return HexFormat.of().toHexDigits(id);
+    }
+
+    /** Returns the content; empty only if there is no file. */
+    private static String read(Folder folder) throws IOException {
+        try (DataFile file = folder.open(FILE)) {
+            ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES);
+            file.read(0, bytes);
+            return bytes.position() == 0
+                    ? "truncated"
+                    : StandardCharsets.ISO_8859_1.decode(bytes.flip()).toString();
+        } catch (NoSuchFileException original) {
+            return "";
+        }
+    }
+
+    private static void write(Folder folder, String line) throws IOException {
+        if (folder.list().contains(UNFINISHED)) {
+            folder.delete(UNFINISHED);
+        }
+        try (DataFile file = folder.create(UNFINISHED)) {
+            file.write(0, StandardCharsets.ISO_8859_1.encode(line + "\n"));
+            file.force();
+        }
+        folder.rename(UNFINISHED, FILE);
+        folder.sync();
+    }
+}
