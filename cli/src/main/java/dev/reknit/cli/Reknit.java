@@ -5,6 +5,7 @@ import dev.reknit.cli.command.BackupsCommand;
 import dev.reknit.cli.command.BreakerCommand;
 import dev.reknit.cli.command.CheckpointCommand;
 import dev.reknit.cli.command.ClusterCommand;
+import dev.reknit.cli.command.CompactCommand;
 import dev.reknit.cli.command.ConsoleCommand;
 import dev.reknit.cli.command.CopyCommand;
 import dev.reknit.cli.command.DiffCommand;
@@ -38,6 +39,7 @@ import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.store.FileOwners;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +67,7 @@ import picocli.CommandLine.ScopeType;
             VerifyCommand.class,
             RepairCommand.class,
             CopyCommand.class,
+            CompactCommand.class,
             BackupCommand.class,
             BackupsCommand.class,
             FilesCommand.class,
@@ -123,10 +126,28 @@ public final class Reknit {
     /** Runs a command, and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... arguments) {
         FileOwners.inheritFromFolders();
+        String[] words = Help.translate(arguments);
+        CommandLine line = parser(words).setOut(out).setErr(err);
+        if (words.length == 0) {
+            line.usage(err);
+            return ExitCode.USAGE;
+        }
+        // A request for help would hide that there is no such command.
+        boolean isUnknown = !words[0].startsWith("-")
+                && !words[0].startsWith("@")
+                && !line.getSubcommands().containsKey(words[0]);
+        return line.execute(
+                isUnknown
+                        ? Arrays.stream(words)
+                                .filter(each -> !each.equals("--help"))
+                                .toArray(String[]::new)
+                        : words);
+    }
+
+    /** Returns a parser that knows at least the command that the arguments name. */
+    static CommandLine parser(String[] arguments) {
         Refusals refusals = new Refusals();
         CommandLine line = commands(arguments)
-                .setOut(out)
-                .setErr(err)
                 .registerConverter(Path.class, LocationArguments::path)
                 .registerConverter(BackupTarget.class, LocationArguments::target)
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -135,11 +156,8 @@ public final class Reknit {
         line.getSubcommands()
                 .values()
                 .forEach(each -> each.getCommandSpec().usageMessage().hidden(false));
-        if (arguments.length == 0) {
-            line.usage(err);
-            return ExitCode.USAGE;
-        }
-        return line.execute(arguments);
+        Help.addTo(line);
+        return line;
     }
 
     /** Only the one that is asked for, if there is one: to read the options of all takes longer than many a command. */

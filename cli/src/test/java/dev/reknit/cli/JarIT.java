@@ -98,6 +98,7 @@ class JarIT {
                     .isEqualTo(1);
             assertThat(reknit("checkpoint", pid, object).code()).isZero();
             assertThat(reknit("checkpoint", pid, "nothing").err()).contains("has no live object nothing.");
+            assertThat(reknit("compact", pid).out()).startsWith("Store default: compacted");
             assertThat(reknit("show", folder).out()).contains("volume = 100");
             assertThat(reknit("repair", folder, "--yes").err()).contains("is open already, by process " + pid);
         } finally {

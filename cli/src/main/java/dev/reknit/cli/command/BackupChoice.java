@@ -27,8 +27,9 @@ final class BackupChoice {
             names = "--at",
             paramLabel = "TIME",
             converter = PointInTime.Converter.class,
-            description = "The newest backup completed by an instant such as 2026-11-21T21:00. A store is"
-                    + " restored to that instant, or to a journal position.")
+            description =
+                    "The newest backup completed by an instant such as 2026-11-21T21:00. A store is"
+                            + " restored to that instant, or to a journal position. A date or minute means its start, so that nothing later is restored.")
     private PointInTime at = PointInTime.NEWEST;
 
     @Option(

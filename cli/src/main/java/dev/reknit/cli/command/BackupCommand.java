@@ -61,7 +61,7 @@ public final class BackupCommand implements Callable<Integer> {
             description = "The folder or file, or the URL of a store in a database.")
     private String source = "";
 
-    @Option(names = "--to", required = true, paramLabel = "TARGET", description = RepositoryArguments.DESCRIPTION)
+    @Option(names = "--to", required = true, paramLabel = "REPOSITORY", description = RepositoryArguments.DESCRIPTION)
     private BackupTarget target;
 
     @Option(

@@ -23,8 +23,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Makes a running application checkpoint its changed durable objects, or the named ones, and"
-                    + " waits for the checkpoints.",
-            "Example: reknit checkpoint 4711 Inventory north"
+                    + " waits for the checkpoints."
         })
 public final class CheckpointCommand implements Callable<Integer> {
     @Spec

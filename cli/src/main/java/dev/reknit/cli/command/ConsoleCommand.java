@@ -46,7 +46,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Mixin
     private KeyArguments keys = new KeyArguments();
 
-    @Option(names = "--backups", paramLabel = "TARGET", description = RepositoryArguments.DESCRIPTION)
+    @Option(names = "--backups", paramLabel = "REPOSITORY", description = RepositoryArguments.DESCRIPTION)
     private @Nullable BackupTarget backups;
 
     @Option(names = "--port", paramLabel = "N", description = "The port, 1024 to 65535; by default, a free one.")

@@ -43,7 +43,8 @@ public final class ExportCommand implements Callable<Integer> {
             names = "--at",
             paramLabel = "TIME|POSITION",
             converter = PointInTime.Converter.class,
-            description = "The states at a time, local without an offset, or at a journal position.")
+            description =
+                    "The states at a time, local without an offset, or at a journal position. A date or minute means its end, and for restore its start.")
     private PointInTime at = PointInTime.NEWEST;
 
     @Option(names = "--json", description = "Has no effect: the output is always JSON.")

@@ -27,8 +27,8 @@ import picocli.CommandLine.Spec;
         name = "reliability",
         mixinStandardHelpOptions = true,
         description = {
-            "Reports the failures of guarded methods and pool instances in a running application, with their",
-            "mean time between failures (MTBF), mean time to repair (MTTR), and availability."
+            "Reports the failures of guarded methods and pool instances in a running application, with their "
+                    + "mean time between failures (MTBF), mean time to repair (MTTR), and availability."
         })
 public final class ReliabilityCommand implements Callable<Integer> {
     @Spec

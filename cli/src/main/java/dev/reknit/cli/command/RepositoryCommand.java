@@ -18,7 +18,7 @@ abstract class RepositoryCommand implements Callable<Integer> {
     @Mixin
     RepositoryArguments arguments = new RepositoryArguments();
 
-    @Parameters(index = "0", paramLabel = "TARGET", description = RepositoryArguments.DESCRIPTION)
+    @Parameters(index = "0", paramLabel = "REPOSITORY", description = RepositoryArguments.DESCRIPTION)
     @SuppressWarnings("NullAway.Init") // set by picocli
     BackupTarget target;
 

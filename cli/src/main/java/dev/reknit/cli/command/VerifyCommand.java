@@ -14,6 +14,7 @@ import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.ReadOnlyFolder;
 import dev.reknit.runtime.store.StoreFiles;
+import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -105,14 +106,21 @@ public final class VerifyCommand implements Callable<Integer> {
             i = again.damage().equals(found.damage()) ? StoreArguments.LOOKS : i;
             found = again;
         }
+        List<String> keys = keysInUse(place);
         Map<String, Long> mendable = from == null || !found.isDamaged() ? Map.of() : mendable(place, from, found);
         if (json) {
             Map<String, Object> map = FindingsReport.asMap(found);
+            if (!keys.isEmpty()) {
+                map.put("keys", keys);
+            }
             if (from != null) {
                 map.put("mendable", mendable);
             }
             out.println(Json.of(map));
         } else {
+            if (!keys.isEmpty()) {
+                out.println("Keys in use: " + Texts.plain(String.join(", ", keys)));
+            }
             FindingsReport.print(found, place, out);
             mendable.forEach((file, backup) -> out.println(file + " is intact in backup " + backup));
             if (from != null && found.isDamaged()) {
@@ -124,6 +132,14 @@ public final class VerifyCommand implements Callable<Integer> {
             }
         }
         return found.isDamaged() ? ExitCode.FOUND : 0;
+    }
+
+    private static List<String> keysInUse(StorePlace place) throws IOException {
+        try (Folder folder = place.look()) {
+            return StoreLayout.filesByKey(folder).keySet().stream()
+                    .filter(each -> !each.isEmpty())
+                    .toList();
+        }
     }
 
     private Map<String, Long> mendable(StorePlace place, BackupTarget target, Findings found) throws IOException {

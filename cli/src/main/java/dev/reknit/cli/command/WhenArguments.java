@@ -20,8 +20,9 @@ final class WhenArguments {
             names = "--at",
             paramLabel = "TIME|POSITION",
             converter = PointInTime.Converter.class,
-            description = "The state at a time such as 2026-11-21T21:00:00Z, 2026-11-21 21:00 or 2026-11-21, which are"
-                    + " local without an offset, or at a journal position.")
+            description =
+                    "The state at a time such as 2026-11-21T21:00:00Z, 2026-11-21 21:00 or 2026-11-21, which are"
+                            + " local without an offset, or at a journal position. A date or minute means its end, and for restore its start.")
     private @Nullable PointInTime at;
 
     @Option(

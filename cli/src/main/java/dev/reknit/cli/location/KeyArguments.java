@@ -11,7 +11,8 @@ public class KeyArguments {
     @Option(
             names = "--key-file",
             paramLabel = "FILE",
-            description = "The keys of an encrypted store; see docs/configuration.md.")
+            description =
+                    "The keys of an encrypted store or repository: lines of the form id = key, with 32 bytes in Base64. The last key is the current one.")
     private @Nullable Path keyFile;
 
     @Option(

@@ -40,7 +40,7 @@ public final class LocationArguments {
     }
 
     /** A store, or a site for the commands that also accept a backup repository. */
-    static final class StoreOrSite implements ITypeConverter<String> {
+    public static final class StoreOrSite implements ITypeConverter<String> {
         @Override
         public String convert(String value) {
             return converted(() -> new StorePlace(value).isSite()) ? value : new Store().convert(value);

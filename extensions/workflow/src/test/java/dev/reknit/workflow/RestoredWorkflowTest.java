@@ -10,7 +10,7 @@ import dev.reknit.runtime.durable.StoreRestore;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.workflow.internal.Operations;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -99,12 +99,12 @@ class RestoredWorkflowTest extends FolderFixture {
         open("new");
 
         assertThat(store.claim(Set.of("script#1", "nap#1"), 9, true))
-                .extracting(RunStore.StoredRun::key)
+                .extracting(StoredRun::key)
                 .containsExactly("later");
         assertThat(store.isPaused()).isTrue();
         store.setPaused(false);
         assertThat(store.claim(Set.of("script#1"), 9, true))
-                .extracting(RunStore.StoredRun::key)
+                .extracting(StoredRun::key)
                 .containsExactly("k");
     }
 

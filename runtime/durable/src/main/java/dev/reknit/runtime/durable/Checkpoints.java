@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.MovableObject;
@@ -204,6 +205,30 @@ public final class Checkpoints {
                     "Store \"" + store + "\" is not open. Check the name, or construct one of its objects first");
         }
         return checkpointAll(known);
+    }
+
+    /**
+     * Compacts a store now, and waits for that; calls continue meanwhile. This frees the disk space of removed objects,
+     * and of the journal as far as backups and shipping no longer need it. It rewrites all packs, and needs disk space
+     * for one more copy of them.
+     *
+     * @param store its name, such as {@code "default"}
+     * @return the number of bytes by which the store's files have shrunk; 0 if they have not
+     * @throws IllegalArgumentException if no store of that name is open in this process alone; shared and replicated
+     *     stores have no packs
+     * @throws IllegalStateException if called within a checkpointed call, if the store is read-only, or if long calls
+     *     prevent the compaction
+     * @throws dev.reknit.runtime.store.StoreException if a file cannot be read or written; no data is lost
+     */
+    public static long compact(String store) {
+        CheckpointWriter.checkOutsideCalls();
+        DurableStore known = Durables.of(Environment.current()).known(store);
+        if (known == null) {
+            throw new IllegalArgumentException(
+                    "Store \"" + store
+                            + "\" is not open, or is shared or replicated. Check the name, or construct one of its objects first");
+        }
+        return Compactor.of(known).compactFully();
     }
 
     /** @hidden Internal; not part of the API. */

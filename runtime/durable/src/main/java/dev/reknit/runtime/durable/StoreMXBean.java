@@ -80,4 +80,10 @@ public interface StoreMXBean {
      */
     @Description("Backs up the store to reknit.store.<name>.backup.to and waits; returns the number of the backup")
     long backUp();
+
+    /** As {@link Checkpoints#compact(String)}; a failure is an {@link IllegalStateException}. */
+    @Description("Merges the journal and all packs into one pack and waits; returns the number of bytes freed")
+    default long compact() {
+        throw new IllegalStateException("This store cannot be compacted");
+    }
 }

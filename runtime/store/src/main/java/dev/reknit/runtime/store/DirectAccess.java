@@ -36,4 +36,9 @@ public interface DirectAccess {
 
     /** Returns the offset of the first intact record of a snapshot from an offset on; -1 if there is none. */
     long findRecord(Snapshot snapshot, long from);
+
+    /** Returns whether a snapshot is encrypted as a new one would be. */
+    default boolean hasCurrentKey(Snapshot snapshot) {
+        return true;
+    }
 }

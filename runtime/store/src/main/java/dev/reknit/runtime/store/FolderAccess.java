@@ -280,6 +280,19 @@ final class FolderAccess implements DirectAccess {
     }
 
     @Override
+    public boolean hasCurrentKey(Snapshot snapshot) {
+        if (!secrets.encrypt()) {
+            return true;
+        }
+        try (DataFile file = folder.open(snapshot.file())) {
+            FileHeader header = FileHeader.read(file, FileHeader.Kind.SNAPSHOT, snapshot.number());
+            return header == null || header.key().equals(secrets.currentId());
+        } catch (IOException e) {
+            throw StoreException.on("Cannot read " + snapshot.file() + " in " + folder, e);
+        }
+    }
+
+    @Override
     public String toString() {
         return folder.toString();
     }

@@ -40,7 +40,11 @@ record StoreEncryption(@Nullable KeyProvider keys) {
 
     /** The header of a new file. */
     FileHeader header(FileHeader.Kind kind, long id, long number, long extent) {
-        FileHeader plain = new FileHeader(kind, id, number, extent, System.currentTimeMillis());
+        return withCurrentKey(new FileHeader(kind, id, number, extent, System.currentTimeMillis()));
+    }
+
+    /** Returns a header for the same file under the current key; the given one if there are no keys. */
+    FileHeader withCurrentKey(FileHeader plain) {
         String key = currentId();
         if (keys != null) {
             int length = key.getBytes(StandardCharsets.UTF_8).length;

@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -125,6 +126,21 @@ public final class StoreLayout {
     /** Returns the text that distinguishes a restored or copied store from its original; empty for an original. */
     public static String copyId(Folder folder) throws IOException {
         return CopyId.of(folder);
+    }
+
+    /** Returns the names of a store's data files by the ids of their keys; the empty id stands for none. */
+    public static SortedMap<String, List<String>> filesByKey(Folder folder) throws IOException {
+        return KeyChange.filesByKey(folder);
+    }
+
+    /**
+     * Encrypts the encrypted files of a closed store with the current key. It can be interrupted and repeated.
+     *
+     * @return the names of the files that were changed
+     * @throws StoreCorruptException if the store is damaged; nothing was changed
+     */
+    public static List<String> changeKey(Folder folder, KeyProvider keys) throws IOException {
+        return KeyChange.run(folder, keys);
     }
 
     /**

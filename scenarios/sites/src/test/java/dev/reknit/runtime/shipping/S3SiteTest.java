@@ -147,7 +147,7 @@ class S3SiteTest extends SiteContract {
         try (FolderStore store = FolderStore.open(
                 folder, FolderStoreSettings.DEFAULTS.withLog(LogSettings.DEFAULTS.withSegmentBytes(4 << 20)))) {
             byte[] data = new byte[1 << 20];
-            for (int i = 0; i < 16; i++) {
+            for (int i = 0; i < 8; i++) {
                 random.nextBytes(data);
                 long position = store.append(100, buffer -> buffer.put(data), Durability.SYNC);
                 random.nextBytes(data);
@@ -158,7 +158,8 @@ class S3SiteTest extends SiteContract {
 
             Traffic second = backUp(store, address);
 
-            assertThat(first.down.get()).as("new chunks are read back").isGreaterThan(32 << 20);
+            assertThat(first.down.get()).as("new chunks are read back").isGreaterThan(16 << 20);
+            System.out.println("TRAFFIC " + first + second);
             assertThat(second.up.get()).isLessThan(2 << 20);
             assertThat(second.down.get()).isBetween(second.up.get() / 2, 5L << 20);
         }

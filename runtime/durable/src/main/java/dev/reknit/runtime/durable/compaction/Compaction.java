@@ -62,10 +62,14 @@ final class Compaction {
         this.entries = index.directory().all(); // Also waits for a tombstone that is being entered.
     }
 
-    /** Returns the new packs, which are durable. */
-    Packs write(int maxFileOwners) {
+    /**
+     * Returns the new packs, which are durable.
+     *
+     * @param mergesAll whether to leave a single pack, which has no removed objects
+     */
+    Packs write(int maxFileOwners, boolean mergesAll) {
         findChanged(maxFileOwners);
-        int merged = packsToMerge();
+        int merged = mergesAll ? before.all().size() : packsToMerge();
         List<Pack> bases = before.all().subList(merged, before.all().size());
         Snapshot written = store.store().writeSnapshot(position, output -> {
             write(before.all().subList(0, merged), bases, output);
@@ -153,7 +157,8 @@ final class Compaction {
             Pack each = before.all().get(i);
             if (each.entries() <= SIZE_RATIO * count
                     || each.snapshot().bytes() <= SIZE_RATIO * bytes
-                    || each.indexDamage() != null) {
+                    || each.indexDamage() != null
+                    || !access.hasCurrentKey(each.snapshot())) {
                 merged = i + 1;
             }
             count += each.entries();

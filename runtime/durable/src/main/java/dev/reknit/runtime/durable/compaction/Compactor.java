@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.compaction;
 
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.StoreExtension;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
@@ -10,9 +11,12 @@ import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.DirectAccess;
+import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.StoreSettings;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,11 +40,15 @@ public final class Compactor implements StoreExtension {
     private static final long DEFAULT_LOG_BYTES = 64 << 20;
     private static final long MIN_LOG_BYTES = 1 << 10;
 
+    /** Removed objects start no compaction while they take less. */
+    private static final long MIN_REMOVED_BYTES = 4 << 20;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final DurableStore store;
     private final AtomicReference<@Nullable CompletableFuture<@Nullable Void>> running = new AtomicReference<>();
     private final List<Runnable> cleanup = new ArrayList<>();
+    private final RemovedBytes removed;
     private volatile @Nullable DirectAccess access;
     private volatile long maxLogBytes;
     private volatile boolean stopped;
@@ -58,6 +66,7 @@ public final class Compactor implements StoreExtension {
 
     public Compactor(DurableStore store) {
         this.store = store;
+        this.removed = new RemovedBytes(store.contents());
     }
 
     /** Returns the compactor of a store that was opened with one. */
@@ -82,6 +91,8 @@ public final class Compactor implements StoreExtension {
                 request();
             }
         }
+        removed.countTombstones();
+        removed();
         logGrew();
         indexGrew();
     }
@@ -113,6 +124,26 @@ public final class Compactor implements StoreExtension {
                 : bytes > DEFAULT_LOG_BYTES && bytes > store.checkpointIndex().bytes()) {
             request();
         }
+    }
+
+    @Override
+    public void removing(Identity identity) {
+        if (isEnabled()) {
+            removed.add(identity);
+        }
+    }
+
+    @Override
+    public void removed() {
+        if (isEnabled() && isWasteful() && !store.isClosed() && store.store().failure() == null) {
+            request();
+        }
+    }
+
+    private boolean isWasteful() {
+        return removed.areHalfOfTheStore(
+                Objects.requireNonNull(access).logBytesFrom(neededFrom),
+                maxLogBytes == 0 ? MIN_REMOVED_BYTES : Math.min(MIN_REMOVED_BYTES, maxLogBytes));
     }
 
     @Override
@@ -169,6 +200,7 @@ public final class Compactor implements StoreExtension {
                 if (failure != null && store.store().failure() == null) {
                     store.report(StoreCode.COMPACTION_FAILED, store, failure.getCause());
                 }
+                removed(); // A removal during this compaction could not start another.
             });
         }
     }
@@ -197,20 +229,62 @@ public final class Compactor implements StoreExtension {
 
     /** The same; if more than so many objects have checkpoint files, those of small passive ones move into the pack. */
     public void compact(int maxFileOwners) {
+        compact(maxFileOwners, false);
+    }
+
+    /**
+     * Merges the journal and all packs into one pack, and waits for that.
+     *
+     * @return the number of bytes by which the store's files have shrunk; 0 if they have not
+     * @throws IllegalStateException if the store cannot be compacted, or running calls prevent it
+     */
+    public long compactFully() {
+        if (!isEnabled()) {
+            throw new IllegalStateException(
+                    "Store " + store + " is not compacted: it is read-only, or has no journal in files");
+        }
+        long before = bytes();
+        CheckpointWriter.join(store.submit(() -> {
+            store.store().checkAvailable();
+            // Gives the compaction a position, if nothing was written since the last one.
+            long unused = store.contents().leases().current().announce(store.store());
+            if (!compact(Compaction.MAX_FILE_OWNERS, true)) {
+                throw new IllegalStateException(
+                        "Store " + store + " was not compacted, because calls did not end in time. Try again");
+            }
+        }));
+        return Math.max(0, before - bytes());
+    }
+
+    private long bytes() {
+        Folder files = store.store().files();
+        try {
+            return files == null ? 0 : StoreFiles.bytes(files);
+        } catch (IOException e) {
+            throw StoreException.on("Cannot measure the store in " + files, e);
+        }
+    }
+
+    /** Returns whether it has written a pack. */
+    private boolean compact(int maxFileOwners, boolean isRequested) {
         DirectAccess direct = access;
         if (direct == null || store.isClosed() || store.store().failure() != null) {
-            return;
+            return false;
         }
+        boolean mergesAll = isRequested || isWasteful();
+        removed.compacting(mergesAll);
         try {
             store.finishDeletions();
             cleanUp();
             long position = CompactionPoint.choose(store);
             if (position > store.contents().leases().current().position()) {
                 Compaction compaction = new Compaction(store, direct, position);
-                Packs written = compaction.write(maxFileOwners);
+                Packs written = compaction.write(maxFileOwners, mergesAll);
                 cleanup.addAll(compaction.cleanup());
                 install(written);
+                return true;
             }
+            return false;
         } finally {
             indexed = store.index().size();
             fileOwners = store.checkpointIndex().objects();

@@ -31,6 +31,12 @@ public interface StoreExtension {
     /** Checkpoint files are about to be deleted that may be the only ones which account for the pruned journal. */
     default void removingFiles() {}
 
+    /** An object is about to be removed by a tombstone. Called by any thread. */
+    default void removing(Identity identity) {}
+
+    /** A tombstone is durable. Called by any thread. */
+    default void removed() {}
+
     /** Erases every trace of deleted objects from the extension's own files in the store. */
     default void erase(Set<Identity> identities) {}
 

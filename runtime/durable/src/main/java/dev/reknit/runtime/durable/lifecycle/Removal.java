@@ -74,9 +74,11 @@ final class Removal {
                 .forEach(each -> found.put(each, Deletion.numbers(store, each)));
         if (!found.isEmpty()) {
             existed = true;
+            found.keySet().forEach(identity -> store.context().extensions().forEach(each -> each.removing(identity)));
             long position = store.directory().giveUp(store.store(), found, false);
             store.resolver().forget(own);
             store.store().awaitDurable(position);
+            store.context().extensions().forEach(StoreExtension::removed);
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.reknit.runtime.durable.CheckpointStatus;
 import dev.reknit.runtime.durable.StoreMXBean;
 import dev.reknit.runtime.durable.backup.BackupExtension;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.Measures;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
@@ -12,6 +13,7 @@ import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.jmx.DescribedBean;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.view.StoreView;
 import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
@@ -174,6 +176,15 @@ public final class StoreBean implements StoreMXBean {
     @Override
     public int checkpointAll() {
         return DurableStore.checkpointAll(store.durables());
+    }
+
+    @Override
+    public long compact() {
+        try {
+            return Compactor.of(store).compactFully();
+        } catch (StoreException e) {
+            throw new IllegalStateException(e.getMessage()); // A JMX client may lack the class.
+        }
     }
 
     @Override

@@ -1,0 +1,78 @@
+package dev.reknit.runtime.durable.compaction;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.pack.Pack;
+import dev.reknit.runtime.durable.pack.PackEntry;
+import dev.reknit.runtime.durable.pack.PackLeases;
+import dev.reknit.runtime.store.StoreCorruptException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Estimates the disk space that removed objects still take. Once that is half of the store, merging all packs costs no
+ * more than it frees. An error of the estimate only moves the time of a compaction. Thread-safe.
+ */
+final class RemovedBytes {
+    private final StoreIndex index;
+
+    /** The size of the pack entries that were removed since all packs were last merged. */
+    private final AtomicLong inPacks = new AtomicLong();
+
+    /** The objects with journal records that were removed since the last compaction. */
+    private final AtomicLong inJournal = new AtomicLong();
+
+    RemovedBytes(StoreIndex index) {
+        this.index = index;
+    }
+
+    /** Counts the tombstones that an earlier run has left in the journal, as objects of average size. */
+    void countTombstones() {
+        long tombstones = index.log().removed().size();
+        long entries =
+                index.leases().current().all().stream().mapToLong(Pack::entries).sum();
+        inJournal.addAndGet(tombstones);
+        inPacks.addAndGet((long) (packBytes() * share(tombstones, entries)));
+    }
+
+    /** Counts an object whose tombstone is about to be written. */
+    void add(Identity identity) {
+        if (index.log().numberOf(identity.name(), identity.key()) != 0) {
+            inJournal.incrementAndGet();
+        }
+        try (PackLeases.Lease lease = index.leases().acquire()) {
+            PackEntry entry = index.isRemoved(identity, lease.packs())
+                    ? null
+                    : lease.packs().entry(identity);
+            inPacks.addAndGet(entry == null ? 0 : entry.body().remaining());
+        } catch (StoreCorruptException damagedBlock) {
+            // Its size is unknown.
+        }
+    }
+
+    /** Returns whether the removed objects take at least some bytes, and half of the store. */
+    boolean areHalfOfTheStore(long journalBytes, long minBytes) {
+        long objects = inJournal.get();
+        double removed = inPacks.get()
+                + journalBytes * share(objects, objects + index.log().size());
+        return removed >= minBytes
+                && 2 * removed >= packBytes() + journalBytes + index.files().bytes();
+    }
+
+    /** Starts the count again, also if the compaction then fails, so that not every removal repeats it. */
+    void compacting(boolean mergesAll) {
+        inJournal.set(0);
+        if (mergesAll) {
+            inPacks.set(0);
+        }
+    }
+
+    private long packBytes() {
+        return index.leases().current().all().stream()
+                .mapToLong(each -> each.snapshot().bytes())
+                .sum();
+    }
+
+    private static double share(long part, long all) {
+        return all == 0 ? 0 : Math.min(1, (double) part / all);
+    }
+}
