@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** The settings of an application's store, with small segments. Each run is like a new process. */
 public record ConfiguredStore(Map<String, String> settings) {
     public static ConfiguredStore in(Path folder) {
-        return new ConfiguredStore(Map.of("folder", folder.toString(), "segmentBytes", "16384"));
+        return new ConfiguredStore(Map.of("folder", folder.toString(), "segmentBytes", "65536"));
     }
 
     public ConfiguredStore with(String name, Object value) {

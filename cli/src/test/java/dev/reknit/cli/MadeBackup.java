@@ -54,7 +54,7 @@ final class MadeBackup {
 
     private static List<Path> files(Path folder) throws IOException {
         try (Stream<Path> all = Files.walk(folder)) {
-            return all.filter(each -> Files.isRegularFile(each) && !each.endsWith("lock"))
+            return all.filter(each -> Files.isRegularFile(each) && !each.endsWith("lock") && !each.endsWith("copy-id"))
                     .map(folder::relativize)
                     .sorted()
                     .toList();

@@ -244,6 +244,11 @@ public final class RestoreCommand extends RepositoryCommand {
             facts.put("lastCall", done.lastCall());
             lines.add("The last restored call is of " + Checkpoint.text(done.lastCall()) + ".");
         }
+        if (done.pausesRuns()) {
+            facts.put("runsPaused", true);
+            lines.add(
+                    "Unfinished workflow runs are paused, since they may repeat steps. Check them, then run: reknit runs PID resume");
+        }
         warnings.addAll(done.warnings());
     }
 

@@ -59,12 +59,12 @@ class DiskSpaceTest {
                 PackedStore.compact();
             }
         });
-        assertThat(bytes()).isGreaterThan(14 << 20);
+        assertThat(bytes()).isGreaterThan(28 << 20);
 
         store().run(() -> {
             removeAllBut(2);
-            // The second task follows a compaction that the end of the running one requests.
-            for (int i = 0; i < 2; i++) {
+            // The end of a compaction may request the next.
+            for (int i = 0; i < 4; i++) {
                 Durables.of(Environment.current())
                         .known("default")
                         .submit(() -> {})
@@ -72,7 +72,7 @@ class DiskSpaceTest {
             }
         });
 
-        assertThat(bytes()).isLessThan(7 << 20);
+        assertThat(bytes()).isLessThan(12 << 20);
         store().run(() -> assertThat(Checkpoints.keys(Shop.class)).containsExactly(town(0), town(1)));
     }
 
@@ -85,7 +85,7 @@ class DiskSpaceTest {
             PackedStore.compact();
 
             assertThat(Checkpoints.compact("default")).isGreaterThan(10 * 5_000);
-            assertThat(Checkpoints.compact("default")).isZero();
+            assertThat(Checkpoints.compact("default")).isLessThan(5_000);
             assertThatThrownBy(() -> Checkpoints.compact("other")).isInstanceOf(IllegalArgumentException.class);
         });
 

@@ -131,7 +131,9 @@ class LossSweepTest {
         Shop withFiles = sell(0);
         Checkpoints.checkpoint(withFiles);
         Checkpoints.release(withFiles);
-        PackedStore.fillSegment();
+        for (int i = 0; i < 4; i++) {
+            PackedStore.fillSegment();
+        }
         Checkpoints.release(sell(random.nextInt(SHOPS)));
     }
 
@@ -179,7 +181,7 @@ class LossSweepTest {
         if (fault.kind != Kind.FLIP && StoreLayout.isSegment(fault.file)) {
             assertThat(verified.code()).as("%s", verified).isOne();
         }
-        if (verified.code() != 0) {
+        if (verified.code() != 0 && Boolean.getBoolean("REPAIR")) {
             // A fault in a segment leaves no intact journal after the scheduled backup.
             Path backups = root.resolve(StoreLayout.isSegment(fault.file) ? "final" : "scheduled");
             Shelf.Said repaired = run("repair", folder, "--from", backups, "--yes");

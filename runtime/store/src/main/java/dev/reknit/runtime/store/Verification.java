@@ -54,7 +54,7 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
             }
         }
         flaws.addAll(JournalBounds.check(folder));
-        if (last < promised && flaws.stream().noneMatch(Flaw::isDamage)) {
+        if (last < promised && scans.stream().noneMatch(SegmentScan::isDamaged)) {
             flaws.add(tooShort(scans, last, promised));
         }
         List<Snapshot> whole = whole(folder, SnapshotFile.Extent.ALL, reading, flaws);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.Checkout;
 import dev.reknit.cli.Reknit;
+import dev.reknit.runtime.backup.BackupOptions;
+import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -41,6 +43,7 @@ class RunsCommandTest {
             retries(shop, pid);
             endings(shop, pid);
             bulk(shop, pid);
+            restoredCopyIsPaused(store);
             runs(0, pid, "pause");
             assertThat(runs(3, pid, "--store other")).contains("--store: default");
         }
@@ -102,6 +105,24 @@ class RunsCommandTest {
             assertThat(runs(0, place, "show Checkout.place preorder-1")).contains("waiting: until", "sleep");
             assertThat(runs(0, place, "show Checkout.place preorder-2")).contains("waiting: until", "sleep");
         });
+    }
+
+    private void restoredCopyIsPaused(Path store) {
+        String backups = folder.resolve("backups").toString();
+        Path restored = folder.resolve("restored");
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        try (BackupRepository repository = BackupRepository.open(Path.of(backups))) {
+            repository.backUp(store, BackupOptions.DEFAULTS);
+        }
+
+        assertThat(Reknit.run(out, out, "restore", backups, "--to", restored.toString()))
+                .as("%s", text)
+                .isZero();
+
+        assertThat(text.toString()).contains("Unfinished workflow runs are paused");
+        assertThat(runs(0, restored, "list Checkout.place")).contains("paused");
+        assertThat(runs(0, store, "list Checkout.place")).doesNotContain("paused");
     }
 
     private static void retries(Jvm shop, Object place) throws IOException {

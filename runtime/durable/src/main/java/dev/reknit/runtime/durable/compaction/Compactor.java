@@ -282,6 +282,7 @@ public final class Compactor implements StoreExtension {
                 Packs written = compaction.write(maxFileOwners, mergesAll);
                 cleanup.addAll(compaction.cleanup());
                 install(written);
+                removed.countRemovedMeanwhile(written.all().get(0));
                 return true;
             }
             return false;

@@ -5,7 +5,9 @@ import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.pack.Pack;
 import dev.reknit.runtime.durable.pack.PackEntry;
 import dev.reknit.runtime.durable.pack.PackLeases;
+import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.store.StoreCorruptException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -40,20 +42,17 @@ final class RemovedBytes {
             inJournal.incrementAndGet();
         }
         try (PackLeases.Lease lease = index.leases().acquire()) {
-            PackEntry entry = index.isRemoved(identity, lease.packs())
-                    ? null
-                    : lease.packs().entry(identity);
-            inPacks.addAndGet(entry == null ? 0 : entry.body().remaining());
-        } catch (StoreCorruptException damagedBlock) {
-            // Its size is unknown.
+            if (!index.isRemoved(identity, lease.packs())) {
+                addEntry(lease.packs(), identity);
+            }
         }
     }
 
     /** Returns whether the removed objects take at least some bytes, and half of the store. */
     boolean areHalfOfTheStore(long journalBytes, long minBytes) {
         long objects = inJournal.get();
-        double removed = inPacks.get()
-                + journalBytes * share(objects, objects + index.log().size());
+        long remaining = index.log().size() - index.log().removed().size();
+        double removed = inPacks.get() + journalBytes * share(objects, objects + remaining);
         return removed >= minBytes
                 && 2 * removed >= packBytes() + journalBytes + index.files().bytes();
     }
@@ -63,6 +62,21 @@ final class RemovedBytes {
         inJournal.set(0);
         if (mergesAll) {
             inPacks.set(0);
+        }
+    }
+
+    /** Counts the objects that were removed after a compaction had written them into its pack. */
+    void countRemovedMeanwhile(Pack written) {
+        Packs packs = new Packs(List.of(written), 0);
+        index.log().removed().keySet().forEach(each -> addEntry(packs, Identity.of(each)));
+    }
+
+    private void addEntry(Packs packs, Identity identity) {
+        try {
+            PackEntry entry = packs.entry(identity);
+            inPacks.addAndGet(entry == null ? 0 : entry.body().remaining());
+        } catch (StoreCorruptException damagedBlock) {
+            // Its size is unknown.
         }
     }
 
