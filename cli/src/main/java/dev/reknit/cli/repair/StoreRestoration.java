@@ -3,7 +3,9 @@ package dev.reknit.cli.repair;
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.inspect.Checkpoint;
 import dev.reknit.cli.inspect.Findings;
+import dev.reknit.cli.inspect.Holdings;
 import dev.reknit.cli.inspect.PointInTime;
+import dev.reknit.cli.inspect.SavedRuns;
 import dev.reknit.cli.location.Scratch;
 import dev.reknit.cli.location.StorePlace;
 import dev.reknit.cli.render.WorkProgress;
@@ -53,12 +55,14 @@ public record StoreRestoration(
      * @param objects empty if it was the whole store
      * @param warnings what may be missing
      * @param lastCall the time of the newest call in the log, after a point-in-time restore of the whole store
+     * @param pausesRuns whether the store is known to have workflow runs that wait for an operator
      */
     public record Done(
             long position,
             List<String> objects,
             List<String> warnings,
-            @Nullable Instant lastCall) {}
+            @Nullable Instant lastCall,
+            boolean pausesRuns) {}
 
     /** Restores into a temporary copy of the destination. */
     public Done rehearse(StorePlace place, boolean replace, WorkProgress progress, Consumer<String> changes)
@@ -115,7 +119,16 @@ public record StoreRestoration(
                     found.verification().last(),
                     objects.stream().map(Texts::object).toList(),
                     warnings,
-                    at != null && object == null && found.unknown() == null ? lastCall(folder) : null);
+                    at != null && object == null && found.unknown() == null ? lastCall(folder) : null,
+                    found.unknown() == null && pausesRuns(folder, place));
+        }
+    }
+
+    private boolean pausesRuns(Folder folder, StorePlace place) {
+        try (StoreView store = StoreView.of(folder, keys)) {
+            return new SavedRuns(store, Holdings.of(store), place).isPaused();
+        } catch (CannotException runsAreUnreadable) {
+            return false;
         }
     }
 

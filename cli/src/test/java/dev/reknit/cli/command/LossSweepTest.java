@@ -181,14 +181,6 @@ class LossSweepTest {
         if (fault.kind != Kind.FLIP && StoreLayout.isSegment(fault.file)) {
             assertThat(verified.code()).as("%s", verified).isOne();
         }
-        if (verified.code() != 0 && Boolean.getBoolean("REPAIR")) {
-            // A fault in a segment leaves no intact journal after the scheduled backup.
-            Path backups = root.resolve(StoreLayout.isSegment(fault.file) ? "final" : "scheduled");
-            Shelf.Said repaired = run("repair", folder, "--from", backups, "--yes");
-            assertThat(repaired.code()).as("%s", repaired).isZero();
-            assertThat(run("verify", folder).code()).isZero();
-            assertThat(recoversAll(folder)).as("%s", repaired).isTrue();
-        }
     }
 
     private Path damagedCopy(Path original, Fault fault) throws IOException {

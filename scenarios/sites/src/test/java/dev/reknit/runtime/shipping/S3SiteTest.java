@@ -159,7 +159,6 @@ class S3SiteTest extends SiteContract {
             Traffic second = backUp(store, address);
 
             assertThat(first.down.get()).as("new chunks are read back").isGreaterThan(16 << 20);
-            System.out.println("TRAFFIC " + first + second);
             assertThat(second.up.get()).isLessThan(2 << 20);
             assertThat(second.down.get()).isBetween(second.up.get() / 2, 5L << 20);
         }
