@@ -6,15 +6,15 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Locale;
 
-/** What an operating system's error means, and what somebody can do about it. */
+/** Explains an operating system error, and suggests a remedy. */
 final class Advice {
     private Advice() {}
 
-    /** One or two sentences without the last full stop. */
+    /** Returns the failure and its remedy, without a final full stop. */
     static String on(Throwable failure) {
         String told = told(failure);
         if (failure instanceof RemoteFolder.UnavailableException) {
-            return told; // It has its own remedy.
+            return told; // Its message already has a remedy.
         }
         String known = told.toLowerCase(Locale.ROOT);
         if (known.contains("no space left") || known.contains("not enough space") || known.contains("quota")) {
@@ -36,7 +36,10 @@ final class Advice {
         return told;
     }
 
-    /** The same for a store that cannot be opened: where its folder is may be the mistake, as in a container whose root is read-only. */
+    /**
+     * Like {@link #on}, for a store that cannot be opened. The folder itself may be wrong, as in a container with a
+     * read-only root.
+     */
     static String onFolder(Throwable failure) {
         String known = told(failure).toLowerCase(Locale.ROOT);
         boolean isClosed = known.contains("read-only")

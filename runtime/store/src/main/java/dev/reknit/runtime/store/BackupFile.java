@@ -5,16 +5,15 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * What a backup repository keeps in its folder, beside each other: files of records, like snapshots, each of which can
- * be read by itself.
+ * The kinds of file in a backup repository. Each is a self-contained file of records, like a snapshot.
  *
  * @hidden Internal; not part of the API.
  */
 public enum BackupFile {
-    /** Pieces of files; its last record says where each stands. */
+    /** Chunks of files. The last record is their index. */
     PACK(FileHeader.Kind.PACK),
 
-    /** What one backup has. */
+    /** The manifest of one backup. */
     BACKUP(FileHeader.Kind.BACKUP);
 
     /** The empty file by which an operator declares that a place is a repository. */
@@ -28,12 +27,12 @@ public enum BackupFile {
         this.kind = kind;
     }
 
-    /** The name of the file with a number. */
+    /** Returns the name of the file with a number. */
     public String name(long number) {
         return Segments.name(number, kind.suffix);
     }
 
-    /** What one is called until all of it is safe. */
+    /** Returns the temporary name that a file has until it is durable. */
     public String unborn() {
         return kind.suffix.substring(1) + ".tmp";
     }
@@ -43,7 +42,7 @@ public enum BackupFile {
         return name.equals(INITIALIZED) || STORED.matcher(name).matches();
     }
 
-    /** The numbers of those in a folder, rising, in whatever state they are. */
+    /** Returns the numbers of the files of this kind in a folder, in ascending order. Does not check their contents. */
     public List<Long> in(Folder folder) throws IOException {
         return Segments.numbers(folder, kind.suffix);
     }

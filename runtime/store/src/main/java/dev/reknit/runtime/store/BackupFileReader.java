@@ -7,7 +7,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one file of a backup repository, record by record, in any order. For one thread.
+ * Reads the records of one file in a backup repository, in any order. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -38,7 +38,7 @@ public final class BackupFileReader implements AutoCloseable {
     /**
      * Opens a file.
      *
-     * @param keys what it is encrypted with; null if it is not
+     * @param keys the encryption keys; null if the file is not encrypted
      * @throws StoreCorruptException if its header is damaged
      */
     public static BackupFileReader open(Folder folder, BackupFile kind, long number, @Nullable KeyProvider keys)
@@ -54,12 +54,12 @@ public final class BackupFileReader implements AutoCloseable {
         });
     }
 
-    /** When the file was begun. */
+    /** Returns when the file was created. */
     public Instant created() {
         return Instant.ofEpochMilli(header.created());
     }
 
-    /** How large it is. */
+    /** Returns the size of the file in bytes. */
     public long size() {
         return size;
     }
@@ -79,7 +79,7 @@ public final class BackupFileReader implements AutoCloseable {
         FileCipher unused = new StoreEncryption(keys).cipher(header);
     }
 
-    /** The last record; good until the next is read. */
+    /** Reads the last record. The buffer is valid until the next read. */
     public ByteBuffer last() throws IOException {
         long bytes = size - header.extent();
         if (header.extent() < FileHeader.BYTES || bytes < 2 * Frame.HEADER || bytes > Contents.MOST_BYTES) {
@@ -91,10 +91,10 @@ public final class BackupFileReader implements AutoCloseable {
     /**
      * Reads a record.
      *
-     * @param offset where it stands
-     * @param bytes how many it takes in the file
-     * @return good until the next is read
-     * @throws StoreCorruptException if it is damaged
+     * @param offset its offset in the file
+     * @param bytes its size in the file
+     * @return the data, valid until the next read
+     * @throws StoreCorruptException if the record is damaged
      */
     public ByteBuffer read(long offset, int bytes) throws IOException {
         ByteBuffer record = ByteBuffer.allocate(bytes);
@@ -132,7 +132,7 @@ public final class BackupFileReader implements AutoCloseable {
         return bytes;
     }
 
-    /** Whether the record that was read last was compressed by Zstandard. */
+    /** Returns whether the last record read was compressed with Zstandard. */
     public boolean wasZstandard() {
         return (lastForm & Frame.ZSTANDARD) != 0;
     }

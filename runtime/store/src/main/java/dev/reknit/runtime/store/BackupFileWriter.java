@@ -5,8 +5,8 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one file of a backup repository. It has its name when all of it is safe; what was not {@linkplain #finish finished} is gone when it is closed,
- * or worthless after a crash. For one thread.
+ * Writes one file of a backup repository. The file gets its final name only once it is durable. An {@linkplain #finish
+ * unfinished} file is deleted on close, and ignored after a crash. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -29,9 +29,9 @@ public final class BackupFileWriter implements AutoCloseable {
     }
 
     /**
-     * Begins a file.
+     * Creates a file.
      *
-     * @param keys what it is encrypted with; null for not at all
+     * @param keys the encryption keys; null for no encryption
      */
     public static BackupFileWriter begin(Folder folder, BackupFile kind, long number, @Nullable KeyProvider keys)
             throws IOException {
@@ -49,19 +49,19 @@ public final class BackupFileWriter implements AutoCloseable {
                         new SnapshotBlocks(file, header, new SnapshotForm(secrets, false))));
     }
 
-    /** Deletes what an earlier one has left. */
+    /** Deletes the temporary file that an earlier writer left behind. */
     public static void discard(Folder folder, BackupFile kind) throws IOException {
         if (folder.list().contains(kind.unborn())) {
             folder.delete(kind.unborn());
         }
     }
 
-    /** The number of the file. */
+    /** Returns the number of the file. */
     public long number() {
         return header.number();
     }
 
-    /** Adds a record; where it stands in the file. */
+    /** Appends a record, and returns its offset. */
     public long add(int type, PackedRecord record) throws IOException {
         try {
             long at = blocks.add(type, record.form(), record.data());
@@ -72,12 +72,12 @@ public final class BackupFileWriter implements AutoCloseable {
         }
     }
 
-    /** Where the next record will stand. */
+    /** Returns the offset of the next record. */
     public long end() {
         return end;
     }
 
-    /** Adds the last record, by which the others are found, and makes the file safe and seen. */
+    /** Appends the last record, which indexes the others. Then fsyncs the file and gives it its final name. */
     public void finish(int type, PackedRecord last) throws IOException {
         long at = add(type, last);
         try {
@@ -98,14 +98,14 @@ public final class BackupFileWriter implements AutoCloseable {
             closed = true;
             try (file;
                     blocks) {
-                // Both are closed, whatever one of them throws.
+                // Closes both, even if one of them throws.
             } catch (UncheckedIOException e) {
                 throw e.getCause();
             }
         }
     }
 
-    /** Gives up what was not finished. */
+    /** Closes the file, and deletes it if it is unfinished. */
     @Override
     public void close() throws IOException {
         try {

@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Records that go to the disk together, as the bytes that they will be there. Not safe for use by several threads. */
+/** Records that are written together, already in their on-disk format. Not thread-safe. */
 final class Batch {
     private static final int INITIAL_BYTES = 8 << 10;
 
@@ -20,7 +20,9 @@ final class Batch {
     private long first;
     private long next;
 
-    /** While it is written: the end of its bytes, and the number of the last record cut. */
+    /**
+     * While the batch is written: the end of its bytes. {@link #written} is the number of the last record handed out.
+     */
     private int end;
 
     private long written;
@@ -28,14 +30,15 @@ final class Batch {
     /**
      * Creates an empty batch.
      *
-     * @param encrypted whether room is left in each record for {@link FileCipher}, which is to encrypt it before it is written
-     * @param keptBytes a buffer that has grown to more than double of this, which one may that holds a little more, is let go
+     * @param encrypted whether each record reserves space for {@link FileCipher}, which encrypts it before it is
+     *     written
+     * @param keptBytes the usual size of a batch; a buffer that has grown to more than twice that is not reused
      */
     Batch(int salt, boolean encrypted, int maxRecordBytes, int keptBytes) {
         this(salt, encrypted, maxRecordBytes, keptBytes, null);
     }
 
-    /** The same with a buffer that another one has {@linkplain #release released}, unless that is null. */
+    /** Creates an empty batch that reuses a {@linkplain #release released} buffer, if one is given. */
     Batch(int salt, boolean encrypted, int maxRecordBytes, int keptBytes, @Nullable ByteBuffer used) {
         this.salt = salt;
         this.encrypted = encrypted;
@@ -44,14 +47,17 @@ final class Batch {
         this.buffer = used == null ? ByteBuffer.allocateDirect(INITIAL_BYTES) : used.clear();
     }
 
-    /** Gives its buffer away; it is not to be used any more. */
+    /** Returns the buffer for reuse. This batch must not be used afterwards. */
     ByteBuffer release() {
         ByteBuffer released = buffer;
         buffer = ByteBuffer.allocate(0);
         return released;
     }
 
-    /** Empties it; the next record to be added has this number, and all before it are safe when this is written. */
+    /**
+     * Empties the batch. Its first record gets the given number, and all earlier records are durable before it is
+     * written.
+     */
     void begin(long sequence) {
         first = sequence;
         next = sequence;
@@ -61,7 +67,7 @@ final class Batch {
         buffer.clear();
     }
 
-    /** As {@link #add(int, int, RecordWriter)}, of data as it is. */
+    /** Adds a record with unencoded data, and returns its number. */
     long add(int type, RecordWriter data) {
         return add(type, 0, data);
     }
@@ -134,17 +140,19 @@ final class Batch {
         return buffer.position();
     }
 
-    /** The number of the first record that was added, or is to be. */
+    /** Returns the number of the first record, even if the batch is still empty. */
     long first() {
         return first;
     }
 
-    /** The number of the next record to be added. */
+    /** Returns the number of the next record to be added. */
     long next() {
         return next;
     }
 
-    /** Begins the writing, which {@link #cut} goes on with. Records get their checksums here, where nobody who adds one has to wait for it. */
+    /**
+     * Prepares the batch for {@link #cut}. Checksums are computed here, so that appending threads do not wait for them.
+     */
     void beginWriting() {
         end = buffer.position();
         buffer.order(ByteOrder.BIG_ENDIAN);
@@ -156,8 +164,8 @@ final class Batch {
     }
 
     /**
-     * The next bytes to be written: as many whole records as fit in so much room, from position to limit of the buffer.
-     * Nothing remains in it if not one does, or if all were written.
+     * Returns the next bytes to write: as many whole records as fit in the given space, between position and limit. The
+     * buffer is empty if no record fits, or all have been written.
      */
     ByteBuffer cut(long room) {
         int from = buffer.limit();
@@ -174,7 +182,7 @@ final class Batch {
         return buffer.limit(to).position(from);
     }
 
-    /** The number of the last record that was cut. */
+    /** Returns the number of the last record that {@link #cut} has returned. */
     long written() {
         return written;
     }

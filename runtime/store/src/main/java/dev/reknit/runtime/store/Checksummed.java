@@ -22,11 +22,10 @@ public final class Checksummed {
     /** Writes the content. */
     @FunctionalInterface
     public interface Content {
-        /** Writes it. */
         void write(DataOutputStream out) throws IOException;
     }
 
-    /** The bytes of a document. */
+    /** Encodes a document. */
     public static byte[] write(Content content) {
         return write(VERSION, content);
     }
@@ -48,10 +47,10 @@ public final class Checksummed {
     }
 
     /**
-     * The content of a document.
+     * Verifies a document, and returns its content.
      *
-     * @param what it is, for messages
-     * @throws IOException if it is damaged, or of a newer format
+     * @param what a description of the document, for messages
+     * @throws IOException if the document is damaged, or has a newer format
      */
     public static DataInputStream read(byte[] bytes, String what) throws IOException {
         return read(bytes, VERSION, what);

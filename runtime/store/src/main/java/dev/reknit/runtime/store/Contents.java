@@ -6,9 +6,9 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
-/** Makes of the data in a file's records what was put there: decrypts and expands it. For one thread. */
+/** Decrypts and decompresses the data of a file's records. Not thread-safe. */
 final class Contents {
-    /** What a record that was compressed begins with: the length that it had. */
+    /** The size of the prefix of a compressed record, which holds its original length. */
     static final int LENGTH = Integer.BYTES;
 
     static final int MOST_BYTES = 1 << 26;
@@ -18,7 +18,7 @@ final class Contents {
     private @Nullable FileCipher cipher;
     private byte[] expanded = {};
 
-    /** What was written is not what is there, as the end of a sentence. No crash explains it. */
+    /** Thrown when a record differs from its written form in a way that no crash explains. The message is a clause. */
     static final class AlteredException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -27,18 +27,18 @@ final class Contents {
         }
     }
 
-    /** Keys are asked for when they are first needed. */
+    /** Creates a decoder. Keys are requested when they are first needed. */
     Contents(FileHeader header, StoreEncryption secrets) {
         this.header = header;
         this.secrets = secrets;
     }
 
     /**
-     * What was put in a record.
+     * Returns the original data of a record.
      *
-     * @param data from position to limit
-     * @return good until the next call
-     * @throws StoreException if its key is not there, or is another
+     * @param data the stored data, from position to limit
+     * @return a buffer that is valid until the next call
+     * @throws StoreException if the key is missing or wrong
      */
     ByteBuffer of(long number, int type, int form, ByteBuffer data) throws AlteredException {
         if (form == 0) {
@@ -93,7 +93,7 @@ final class Contents {
         return ByteBuffer.wrap(expanded, 0, length).slice();
     }
 
-    /** The end is noticed only when more is asked for. */
+    /** An inflater detects the end of its input only when more output is requested. */
     private static boolean isAtEnd(Inflater inflater) throws DataFormatException {
         return inflater.finished() || inflater.inflate(new byte[1]) == 0 && inflater.finished();
     }

@@ -7,9 +7,8 @@ import java.nio.channels.FileChannel;
 /**
  * A file on a disk.
  *
- * <p>A {@code FileChannel} closes when its thread is interrupted, so operations run on threads that nobody
- * interrupts. A {@code RandomAccessFile} does not close, but forces the time of change as well, and copies through
- * the heap.
+ * <p>A {@code FileChannel} closes when its thread is interrupted, so operations run on uninterruptible threads. A
+ * {@code RandomAccessFile} stays open, but it also fsyncs the modification time, and copies through the heap.
  */
 final class DiskFile implements DataFile {
     private final FileChannel channel;
@@ -17,10 +16,10 @@ final class DiskFile implements DataFile {
     private final IoThread.Action afterForce;
 
     /**
-     * Takes an open file.
+     * Wraps an open file.
      *
-     * @param beforeChange is done before each write, which is not made if it fails
-     * @param afterForce is done after each force, and makes it fail by failing
+     * @param beforeChange runs before each write, and prevents the write if it throws
+     * @param afterForce runs after each fsync, and fails the fsync if it throws
      */
     DiskFile(FileChannel channel, IoThread.Action beforeChange, IoThread.Action afterForce) {
         this.channel = channel;
@@ -54,7 +53,7 @@ final class DiskFile implements DataFile {
         });
     }
 
-    /** The time of the last change is not forced, since that would cost a second write. */
+    /** Does not fsync the modification time, which would cost a second write. */
     @Override
     public void force() throws IOException {
         force(() -> {});

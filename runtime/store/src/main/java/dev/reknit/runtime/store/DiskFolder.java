@@ -39,10 +39,10 @@ public final class DiskFolder implements Folder {
     }
 
     /**
-     * Opens a folder, and creates it and those above it where there are none.
+     * Opens a folder, and creates it and its parents if necessary.
      *
-     * @throws StoreLockedException if it is open already, in this or another process, which the message names
-     * @throws StoreException if it cannot be created, written or read; what has been created stays
+     * @throws StoreLockedException if it is already open in this or another process, which the message names
+     * @throws StoreException if it cannot be created, written or read; folders that were created remain
      * @throws IllegalArgumentException if the path was made from a URL or has an unresolved variable
      */
     public static DiskFolder open(Path folder) {
@@ -75,7 +75,7 @@ public final class DiskFolder implements Folder {
         }
     }
 
-    /** The real path. */
+    /** Returns the real path. */
     public Path path() {
         return path;
     }
@@ -99,8 +99,8 @@ public final class DiskFolder implements Folder {
     }
 
     /**
-     * Whoever deletes the folder of a store takes all that is written into its open files from then on, and no force says so; and another
-     * process may have taken it meanwhile. So both are looked for after each.
+     * Runs after each fsync. If the folder was deleted, writes to its open files are lost although fsync succeeds; and
+     * another process may have taken over the folder.
      */
     private void checkStillOurs() throws IOException {
         lock.checkThere();
@@ -169,7 +169,7 @@ public final class DiskFolder implements Folder {
         }
     }
 
-    /** Whether the file system can do it. */
+    /** Fsyncs a folder. Returns false if the file system does not support that. */
     static boolean sync(Path folder) throws IOException {
         try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
             return FolderSync.isDone(() -> channel.force(true));
@@ -177,7 +177,7 @@ public final class DiskFolder implements Folder {
             if (POSIX) {
                 throw e;
             }
-            return true; // Windows opens no folders; its file systems journal the entries.
+            return true; // Windows cannot open folders; its file systems journal the entries.
         }
     }
 

@@ -11,36 +11,39 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * For each lock and lead, the highest token under which a store was written. A holder knows by its own clock that it is late, unless that stood still with its
- * machine; then the store knows, if a later holder was there.
+ * The highest fencing token under which a store was written, for each lock and leader role. A holder normally detects
+ * an expired lease by its own clock. If its machine was paused, the store rejects it, provided that a later holder has
+ * written.
  *
- * <p>All keyed locks share one token, which bounds the memory. Holders of different keys overlap, so it fences only
- * those that took their lock before this process read the store: from then on no other process writes, and within this
- * one the holders of a key follow each other.
+ * <p>All keyed locks share one token, which bounds the memory. Holders of different keys overlap, so that token fences
+ * only those that took their lock before this process read the store. From then on no other process writes, and within
+ * this process the holders of a key are sequential.
  *
- * <p>A token is a record of the log before the first one that is written under it, so it costs no force of its own. Those who use the store do not see these
- * records. Safe for use by several threads.
+ * <p>A token is a journal record that precedes the first record written under it, so it needs no extra fsync. Users of
+ * the store do not see these records. Thread-safe.
  */
 final class FencingTokens {
-    /** The type of the records, beside those of durable objects. */
+    /** The record type of tokens, distinct from those of durable objects. */
     private static final int TYPE = 10;
 
-    /** "RKNITTOK". They begin with it, since a program that appends by itself may use the same type. */
+    /**
+     * "RKNITTOK". Each token record starts with it, since an application that appends directly may use the same type.
+     */
     private static final long MAGIC = 0x524B4E4954544F4BL;
 
     private final Store store;
     private final Environment environment;
     private final Map<String, Token> highest = new ConcurrentHashMap<>();
 
-    /** Whether the log was read from its beginning, as it is when durable objects are looked for. */
+    /** Whether the journal has been read from its beginning, as it is when durable objects are indexed. */
     private volatile boolean complete;
 
-    /** The highest token of a keyed lock that was in the log when it was read. */
+    /** The highest token of a keyed lock that was in the journal when it was read. */
     private volatile long keyedFloor;
 
     /**
-     * Whether each key has a token, until its record is pruned. An object of a shared store needs that, because it moves
-     * while the holders of different keys overlap.
+     * Whether each key has a token, until its record is pruned. An object of a shared store needs that, because it
+     * moves while the holders of different keys overlap.
      */
     private final boolean byKey;
 
@@ -60,7 +63,7 @@ final class FencingTokens {
         return type == TYPE && data.remaining() >= 2 * Long.BYTES && data.getLong(data.position()) == MAGIC;
     }
 
-    /** Reads the log, and keeps the tokens in it to itself. */
+    /** Reads the journal. Records the tokens, and passes all other records to the reader. */
     void read(long from, RecordReader reader) {
         boolean isFirst = !complete && from <= store.first();
         store.read(from, (position, type, data) -> {
@@ -95,9 +98,9 @@ final class FencingTokens {
     }
 
     /**
-     * Appends a record of a thread that has leases.
+     * Appends a record for a thread that holds leases.
      *
-     * @throws StoreException if it has lost one; nothing is appended
+     * @throws StoreException if the thread has lost a lease; nothing is appended
      */
     long append(int type, RecordWriter data, Durability durability) {
         long position;
@@ -137,7 +140,10 @@ final class FencingTokens {
         return token;
     }
 
-    /** Returns when each token is safe behind a position where the log is about to be cut off. */
+    /**
+     * Rewrites the tokens before a position at which the journal is about to be pruned, and waits until all are
+     * durable.
+     */
     void carry(long before) {
         long last = 0;
         synchronized (this) {

@@ -9,29 +9,33 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts and decrypts the records of one file by AES-256 in Galois/Counter Mode (NIST SP 800-38D). The data of a record becomes
+ * Encrypts and decrypts the records of one file with AES-256 in Galois/Counter Mode (NIST SP 800-38D). The data of a
+ * record becomes
  *
  * <pre>
- *  0 12  nonce, drawn at random
- * 12     the data, encrypted
+ *  0 12  nonce, random
+ * 12     the encrypted data
  *    16  tag, over the data, the file's id, and the record's number, type and form
  * </pre>
  *
- * <p>Nonces are random and not counted, because what a counter said may be lost: a record may be written, torn by a crash, and another
- * be written with its number. The key is that of one file, of at most 2^28 bytes, so less than 2^24 nonces are drawn for
- * it, and two are equal with a chance below 2^-49. For one thread.
+ * <p>Nonces are random because a counter could repeat: after a crash has torn a record, another one is written with the
+ * same number. Each file has its own key and at most 2^28 bytes, so fewer than 2^24 nonces are used with a key, and the
+ * probability of a collision is below 2^-49. Not thread-safe.
  */
 final class FileCipher {
     static final int NONCE = 12;
     static final int TAG = 16;
 
-    /** How many bytes more than its data a record has. */
+    /** The number of bytes that encryption adds to a record. */
     static final int OVERHEAD = NONCE + TAG;
 
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int NONCES_AT_ONCE = 256;
 
-    /** The JVM uses the processor's instructions for AES and GCM only after thousands of calls, however long each is. */
+    /**
+     * Data is encrypted in slices, because the JVM uses the AES and GCM instructions only after thousands of calls of
+     * any length.
+     */
     private static final int SLICE = 512;
 
     private final SecretKeySpec key;
@@ -43,7 +47,7 @@ final class FileCipher {
     private final byte[] nonces = new byte[NONCE * NONCES_AT_ONCE];
     private int nextNonce = nonces.length;
 
-    /** Grow with the longest record. */
+    /** Scratch buffers, which grow to the longest record. */
     private byte[] from = new byte[1 << 10];
 
     private byte[] to = new byte[1 << 10];
@@ -59,7 +63,7 @@ final class FileCipher {
         }
     }
 
-    /** Encrypts those of the records from a buffer's position to its limit that have room for it, in place. */
+    /** Encrypts in place the records between a buffer's position and limit that are flagged for encryption. */
     void encrypt(ByteBuffer records) {
         int end = records.limit();
         int start = records.position();
@@ -101,9 +105,9 @@ final class FileCipher {
     /**
      * Decrypts a record.
      *
-     * @param data of which nothing remains afterwards
-     * @return good until the next call
-     * @throws GeneralSecurityException if it is not what was written
+     * @param data the stored data, which is consumed
+     * @return a buffer that is valid until the next call
+     * @throws GeneralSecurityException if authentication fails
      */
     ByteBuffer decrypt(long number, int type, int form, ByteBuffer data) throws GeneralSecurityException {
         int length = data.remaining();

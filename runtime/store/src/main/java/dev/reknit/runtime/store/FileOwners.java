@@ -19,12 +19,12 @@ public final class FileOwners {
 
     private FileOwners() {}
 
-    /** Switches this on for the process. */
+    /** Enables this behaviour for the process. */
     public static void inheritFromFolders() {
         enabled = FileSystems.getDefault().supportedFileAttributeViews().contains("unix");
     }
 
-    /** Hands over a file or folder that was just created. */
+    /** Changes the owner of a file or folder that root has just created. */
     static void handOver(Path created) throws IOException {
         if (!enabled || !ROOT.equals(Files.getAttribute(created, "unix:uid", LinkOption.NOFOLLOW_LINKS))) {
             return;

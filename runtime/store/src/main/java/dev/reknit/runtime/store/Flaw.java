@@ -1,10 +1,10 @@
 package dev.reknit.runtime.store;
 
 /**
- * A defect in a file.
+ * A defect in a file: a torn write or corruption.
  *
  * @param file the name of the file
- * @param offset where in it, in bytes
+ * @param offset the offset of the defect, in bytes
  * @param kind whether a crash explains it
  * @param text its description, without a full stop
  */

@@ -11,16 +11,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has a folder, as it stands in the {@link FolderLock}'s file.
+ * The process that holds a folder, as recorded in the file of its {@link FolderLock}.
  *
- * @param process in words; empty for nobody
- * @param file what tells the file from others, in which this was written; null if it does not say
+ * @param process a description of the process; empty if the folder is free
+ * @param file the identity (file key) of the lock file that this was written to; null if it is not recorded
  */
 record FolderHolder(String process, @Nullable String file) {
     private static final Pattern TEXT = Pattern.compile("([^\n]*)(?:\nfile ([^\n]*)\n)?.*", Pattern.DOTALL);
     private static final Pattern PROCESS = Pattern.compile("process (\\d{1,18}) on (.*), started (\\S+)");
 
-    /** Computed from the time of the machine's start, which is rounded, and rounded itself. */
+    /** The tolerance for start times, which are rounded, and are derived from the rounded boot time. */
     private static final Duration SAME_START = Duration.ofSeconds(1);
 
     static FolderHolder ofThisProcess(@Nullable String file) {
@@ -37,7 +37,7 @@ record FolderHolder(String process, @Nullable String file) {
         }
     }
 
-    /** Reads {@link #text}, or what versions before this one wrote, which is the first line. */
+    /** Parses the result of {@link #text}. Earlier versions wrote only its first line. */
     static FolderHolder parse(String text) {
         Matcher matcher = TEXT.matcher(text);
         return matcher.matches()
@@ -54,8 +54,8 @@ record FolderHolder(String process, @Nullable String file) {
     }
 
     /**
-     * Whether this is another process of the same machine that is there, and wrote this in the same file. A process that has ended
-     * and that nobody has waited for has a number still, and no command.
+     * Returns whether the holder is another live process on this machine that wrote to the same lock file. A zombie
+     * process still has its id, but no command.
      */
     boolean isAliveBeside(FolderHolder self) {
         Matcher there = PROCESS.matcher(process);

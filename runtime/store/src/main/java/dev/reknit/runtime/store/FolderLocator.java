@@ -5,51 +5,51 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds folders of stores that are on no disk, for the command line. Found by {@link java.util.ServiceLoader}; has a public constructor without
- * parameters.
+ * Finds the folders of stores that are not on a disk, for the command line. Loaded by {@link java.util.ServiceLoader};
+ * needs a public no-argument constructor.
  *
  * @hidden Internal; not part of the API.
  */
 public interface FolderLocator {
-    /** Whether a text is for this one, such as {@code jdbc:postgresql://localhost/shop#default}. */
+    /** Returns whether this locator handles a location, such as {@code jdbc:postgresql://localhost/shop#default}. */
     boolean knows(String place);
 
     /**
-     * Who has something at a place: a store, an object, a lock, or the lead.
+     * A lease on a store, an object, a lock or the leader role.
      *
-     * @param name what it is
-     * @param token rises from one holder to the next
-     * @param holder in words
-     * @param until when the holder has to renew it
+     * @param name the leased resource
+     * @param token the fencing token, which increases with each holder
+     * @param holder a description of the holder
+     * @param until when the lease expires unless it is renewed
      */
     record Held(String name, long token, String holder, Instant until) {}
 
     /**
-     * What is held where a place is, by name.
+     * Returns the leases at a location, sorted by name.
      *
-     * @throws StoreException if that cannot be read
+     * @throws StoreException if they cannot be read
      */
     List<Held> held(String place);
 
     /**
-     * The objects of a {@linkplain SharedStore shared} store, and where the folder of each is.
+     * Returns the objects of a {@linkplain SharedStore shared} store, with the location of each one's folder.
      *
-     * @return an empty map if the place is a folder itself
-     * @throws StoreException if there is none
+     * @return an empty map if the location is itself a folder
+     * @throws StoreException if there is no store
      */
     Map<SharedStore.Member, String> objects(String place);
 
     /**
-     * Looks at a folder, which another process may have open.
+     * Opens a folder for reading. Another process may have it open.
      *
-     * @throws StoreException if there is none
+     * @throws StoreException if it does not exist
      */
     Folder look(String place);
 
     /**
-     * Opens a folder to be written, and creates it where there is none.
+     * Opens a folder for writing, and creates it if necessary.
      *
-     * @throws StoreLockedException if it is open already
+     * @throws StoreLockedException if it is already open
      * @throws StoreException if it cannot be opened
      */
     Folder open(String place);

@@ -19,27 +19,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lock of a folder: a lock of the operating system on a file in it, which says in words who has it. It ends with the
- * process, however that ends, so there are no stale locks.
+ * Locks a folder through an operating system lock on a file in it. The file describes the holder. The lock ends with
+ * the process, however that exits, so it never becomes stale.
  *
- * <p>POSIX takes a process's lock away as soon as the process closes any descriptor of the file, as a program does that copies its
- * own store. So the system's lock is not all:
- *
- * <ul>
- *   <li>Within a process the file is not even opened while it is locked ({@link #HELD}); and where it was opened after all,
- *       because another class loader has a copy of this class, it is never closed ({@link #UNCLOSABLE}).
- *   <li>Who lets go empties the file. So who gets the system's lock and finds another process in the file looks whether that is still
- *       alive, and if it is, leaves the folder to it. The file names itself, too: in a copy of the folder, it says nothing.
- *   <li>A process on another machine, or in another container, cannot be looked for. It takes the folder and writes itself into the file, and
- *       who had it finds that out before its next write, and again before it acknowledges anything ({@link #checkHeld}).
- * </ul>
+ * <p>POSIX releases a process's lock as soon as the process closes any descriptor of the file, as an application does
+ * that copies its own store. Three more measures cover that: <ul> <li>A process does not open the file again while it
+ * holds the lock ({@link #HELD}). If a copy of this class in another class loader does open it, that descriptor is
+ * never closed ({@link #UNCLOSABLE}). <li>The holder empties the file on release. A process that gets the lock and
+ * finds another one in the file checks whether that one is alive, and if so, leaves the folder to it. The file also
+ * records its own identity, so its contents are ignored in a copy of the folder. <li>A holder on another machine or in
+ * another container cannot be checked. The new process takes the folder and records itself in the file. The old holder
+ * detects that before its next write, and again before it acknowledges anything ({@link #checkHeld}). </ul>
  */
 final class FolderLock {
     static final String NAME = "lock";
 
     private static final int LONGEST_HOLDER = 512;
 
-    /** Locked far behind its end, since Windows lets nobody read what is locked. */
+    /** The locked byte is far beyond the end of the file, because Windows blocks reads of locked ranges. */
     private static final long LOCKED_BYTE = Long.MAX_VALUE - 1;
 
     private static final Set<Path> HELD = new HashSet<>();
@@ -111,7 +108,10 @@ final class FolderLock {
         return text.flip();
     }
 
-    /** What tells the file from others; null where the system has nothing that does, and takes no locks away either. */
+    /**
+     * Returns the file key of the lock file. Null on systems without file keys, which do not release locks early
+     * either.
+     */
     private static @Nullable String identity(Path folder) throws IOException {
         Object key = Files.readAttributes(folder.resolve(NAME), BasicFileAttributes.class)
                 .fileKey();
@@ -129,14 +129,17 @@ final class FolderLock {
         }
     }
 
-    /** Throws if the folder or the file is not there any more, so that others could take the folder without this process seeing it. */
+    /**
+     * Throws if the folder or its lock file was deleted or replaced, since another process could then take the folder
+     * unnoticed.
+     */
     void checkThere() throws IOException {
         try {
             if (Objects.equals(identity(folder), holder.file())) {
                 return;
             }
         } catch (NoSuchFileException gone) {
-            // As if another were there.
+            // Handled like a replaced file.
         }
         throw new NoSuchFileException(
                 folder.toString(),
@@ -144,7 +147,7 @@ final class FolderLock {
                 "the folder, or the file " + NAME + " in it, was deleted or moved while the store was open");
     }
 
-    /** Lets the next one in; does nothing the second time. */
+    /** Releases the lock. Idempotent. */
     void release() throws IOException {
         synchronized (HELD) {
             if (!released) {

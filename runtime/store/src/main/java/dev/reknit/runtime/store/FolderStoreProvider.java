@@ -50,7 +50,7 @@ public final class FolderStoreProvider implements StoreProvider {
         }
     }
 
-    /** What else is in the folder of a member of a cluster is of the time before that. */
+    /** Rejects the folder of a cluster member, since any store files in it predate the cluster. */
     private static void refuseMembers(StoreSettings settings) {
 
         File[] members = folder(settings)
@@ -69,7 +69,7 @@ public final class FolderStoreProvider implements StoreProvider {
         }
     }
 
-    /** Where nothing is said, each store has a folder of its own. */
+    /** Returns the configured folder. By default, each store has its own. */
     public static Path folder(StoreSettings settings) {
         String otherwise = "reknit-store" + (settings.name().equals(Stores.DEFAULT) ? "" : "-" + settings.name());
         return settings.path(FOLDER, otherwise);

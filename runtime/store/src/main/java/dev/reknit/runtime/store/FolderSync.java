@@ -7,20 +7,21 @@ import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 
 /**
- * Has a system make the entries of a folder safe. Some file systems have no such operation, and say EINVAL or ENOTSUP: shared
- * folders of virtual machines, CIFS and FUSE in some versions. The store goes on there, with a weaker promise; any other failure counts.
+ * Fsyncs a folder. Some file systems do not support that, and return EINVAL or ENOTSUP: shared folders of virtual
+ * machines, and some versions of CIFS and FUSE. The store continues there, with a weaker guarantee; any other failure
+ * is an error.
  */
 final class FolderSync {
-    /** What cannot be forced on any system, by which the words for it are found out in the language of this one. */
+    /** A file that no system can fsync. The attempt reveals the localized message for an unsupported operation. */
     private static final Path UNFORCEABLE = Path.of("/dev/null");
 
     private FolderSync() {}
 
     /**
-     * Forces a folder.
+     * Fsyncs a folder.
      *
-     * @param force does it, and throws what the system said
-     * @return false if the file system cannot do it
+     * @param force performs the fsync, and throws the system's error
+     * @return false if the file system does not support it
      */
     static boolean isDone(IoThread.Action force) throws IOException {
         try {

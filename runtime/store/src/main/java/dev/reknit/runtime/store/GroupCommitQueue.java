@@ -8,22 +8,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has been appended and not yet been taken by the writer. Of two batches, one is filled by those who append while the writer has
- * the other. Safe for use by several threads.
+ * The records that have been appended, but not yet taken by the writer thread. Appending threads fill one of two
+ * batches while the writer has the other. Thread-safe.
  *
- * <p>Threads that were acknowledged together come back one after the other. If the first of them were written for at once, all
- * others would wait for two forces. So the writer waits for as many as it has reason to expect, for a little of what a force
- * takes; one thread that is alone is not kept waiting.
+ * <p>Threads that were acknowledged together return with their next records one after another. If the writer started
+ * with the first of them, all others would wait for two fsyncs. It therefore waits for as many threads as it expects,
+ * for at most a fraction of an fsync. A single thread is never delayed.
  */
 final class GroupCommitQueue {
     private static final long NEVER = Long.MAX_VALUE;
 
     private static final long MOST_PATIENCE_NANOS = 200_000;
 
-    /** How often to try for the lock, which is mostly held for less than 100 ns, before parking, which takes microseconds. */
+    /**
+     * How often to spin for the lock before parking. It is usually held for under 100 ns, and parking takes
+     * microseconds.
+     */
     private static final int TRIES = 100;
 
-    /** How often the writer looks for more before it parks, for about as long as waking it takes: 30 µs. */
+    /** How often the writer polls for work before it parks. That takes about as long as waking it would: 30 µs. */
     private static final int LOOKS = Runtime.getRuntime().availableProcessors() == 1 ? 0 : 1_000;
 
     private static final int OVERFLOW_BYTES = 32 << 20;
@@ -34,39 +37,42 @@ final class GroupCommitQueue {
     private final int mostBytes;
     private final BooleanSupplier outage;
 
-    /** Whether there is something to be written at once. */
+    /** Whether a record must be written immediately. */
     private volatile boolean urgent;
 
-    /** Guarded by the lock, as are all below. */
+    /** This field and all below are guarded by the lock. */
     private Batch filling;
 
     private Batch other;
 
-    /** The first record that the writer has not taken charge of. Those before {@link #filling} are staged. */
+    /** The first record that the writer has not taken. The records from here up to {@link #filling} are staged. */
     private long untaken;
 
-    /** How long the writer may wait, by {@link System#nanoTime} minus {@link #origin}; 0: not at all. */
+    /** The writer's deadline, as {@link System#nanoTime} minus {@link #origin}; 0 means immediately. */
     private long due = NEVER;
 
-    /** The delay of the record that set it; one that may wait as long cannot be due before. */
+    /** The shortest delay in the batch. A later record with an equal or longer delay cannot advance the deadline. */
     private long delay = NEVER;
 
     private final long origin = System.nanoTime();
 
-    /** How many records that somebody waits for are in the batch that is filled, and in the one that was taken. */
+    /**
+     * The number of awaited records in the batch that is being filled. {@link #awaitedBefore} is that of the taken
+     * batch.
+     */
     private int awaited;
 
     private int awaitedBefore;
 
-    /** When so many are there, all have come who were there last time. */
+    /** The number of waiting threads in the last round. Once as many have arrived, the batch is written. */
     private int expected = 1;
 
-    /** How long anybody waits for them: little beside what a force takes. */
+    /** The maximum wait for the expected threads, which is short compared with an fsync. */
     private long patienceNanos;
 
     private boolean closed;
 
-    /** Whether the last record is one of the caller's; the mark of closing is written only then. */
+    /** Whether the last record is a caller's. Only then is the clean-shutdown marker written. */
     private boolean unmarked;
 
     GroupCommitQueue(Batch one, Batch other, int mostBytes, long next, boolean unmarked, BooleanSupplier outage) {
@@ -80,10 +86,10 @@ final class GroupCommitQueue {
     }
 
     /**
-     * Adds a record, waiting for room.
+     * Adds a record, and blocks while the batch is full.
      *
-     * @param awaited whether somebody waits for it; then it does not wait for others when all have come who are expected
-     * @return its number; -1 if it is too late
+     * @param awaited whether a thread waits for the record; the batch is due once all expected threads are waiting
+     * @return the record's number; -1 if the queue is closed
      */
     long add(int type, RecordWriter data, long delayNanos, boolean awaited) {
         lock();
@@ -133,9 +139,9 @@ final class GroupCommitQueue {
     }
 
     /**
-     * Somebody waits from now on for a record that was added before. As {@link #add} with one that is waited for.
+     * Notes that a thread now waits for an earlier record, with the same effect as adding an awaited one.
      *
-     * @throws IllegalArgumentException if there is none of that number
+     * @throws IllegalArgumentException if no record has that number
      */
     void await(long sequence, long delayNanos) {
         lock();
@@ -154,7 +160,7 @@ final class GroupCommitQueue {
         }
     }
 
-    /** Has a record that was added before written at once. Nobody waits for it. */
+    /** Requests that an earlier record is written immediately, without waiting for it. */
     void hasten(long sequence) {
         lock();
         try {
@@ -194,7 +200,10 @@ final class GroupCommitQueue {
         }
     }
 
-    /** The writer gives back what it had and waits for more; null if nothing more will come. For the writer alone. */
+    /**
+     * Waits for the next batch, and recycles the previous one. Returns null after the last batch. Only the writer calls
+     * this.
+     */
     @Nullable
     Batch take() {
         for (int i = 0; i < LOOKS && !urgent; i++) {
@@ -242,10 +251,10 @@ final class GroupCommitQueue {
     }
 
     /**
-     * What was taken is about to be acknowledged. Those who waited for it will come again, if they come at all, besides those
-     * who have come meanwhile.
+     * Called before the taken batch is acknowledged. Its waiting threads are expected to return, in addition to those
+     * that have arrived meanwhile.
      *
-     * @param nanos how long it took to force it
+     * @param nanos the duration of the fsync
      */
     void written(long nanos) {
         lock.lock();
@@ -257,12 +266,12 @@ final class GroupCommitQueue {
         }
     }
 
-    /** Takes no more; what is there is written, with the mark that says that all is safe. */
+    /** Rejects further records. The queued ones are written, followed by the clean-shutdown marker. */
     void close() {
         end(true);
     }
 
-    /** Takes no more, and lets those go who wait for room. */
+    /** Rejects further records, and wakes the threads that wait for space. */
     void fail() {
         end(false);
     }

@@ -63,7 +63,7 @@ final class GrowingSegments {
         return firsts.isEmpty() ? 1 : firsts.first();
     }
 
-    /** Writes a batch to the folder, without syncing that. */
+    /** Writes a batch to the folder, without syncing the folder. */
     void write(Batch batch) throws IOException {
         int left = batch.bytes();
         batch.beginWriting();

@@ -37,7 +37,7 @@ public final class InlineStore implements Store {
     private volatile long durable;
     private volatile @Nullable StoreFailedException failure;
 
-    /** Written with the monitor, which guards the fields below. */
+    /** Written under the monitor, which also guards the fields below. */
     private volatile long appended;
 
     private @Nullable Batch queued;
@@ -127,7 +127,7 @@ public final class InlineStore implements Store {
         }
     }
 
-    /** Returns whether all records so far are durable. The folder reports why not. */
+    /** Commits the queued records, and returns whether all are durable. The folder reports a failure. */
     private boolean tryCommit() {
         try {
             awaitDurable(appended);

@@ -13,9 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread that touches files and cannot be interrupted: a {@link java.nio.channels.FileChannel} is closed, for everybody, when
- * a thread is interrupted in it. Threads of the application have their file operations done by one of these, which takes a change of threads for each;
- * on a thread of this kind they are done at once.
+ * An uninterruptible thread for file operations. An interrupt during an operation on a
+ * {@link java.nio.channels.FileChannel} closes the channel for all threads. Application threads therefore hand each
+ * file operation to one of these threads, at the cost of a context switch. On an {@code IoThread}, the operation runs
+ * directly.
  *
  * @hidden Internal; not part of the API.
  */
@@ -32,17 +33,19 @@ public final class IoThread extends Thread {
 
     private final Object idleness = new Object();
 
-    /** Whether it waits for work in a pool, which wakes it by an interrupt when it is to end; guarded by {@link #idleness}. */
+    /**
+     * Whether the thread waits for work in a pool, which interrupts it to make it exit. Guarded by {@link #idleness}.
+     */
     private boolean isIdle;
 
-    /** What is to be done to a file. */
+    /** A file operation. */
     @FunctionalInterface
     public interface Task<T> {
-        /** Does it. */
+        /** Performs the operation. */
         T run() throws IOException;
     }
 
-    /** The same without a result. */
+    /** A file operation without a result. */
     @FunctionalInterface
     interface Action {
         void run() throws IOException;
@@ -54,15 +57,18 @@ public final class IoThread extends Thread {
         setContextClassLoader(null);
     }
 
-    /** A thread of this kind, not started; it keeps nothing of its maker, as {@link dev.reknit.runtime.time.Daemons} says. */
+    /**
+     * Creates an unstarted thread. It retains nothing of its creator; {@link dev.reknit.runtime.time.Daemons} explains
+     * why.
+     */
     @SuppressWarnings("removal")
     public static Thread create(String name, Runnable task) {
         return AccessController.doPrivileged((PrivilegedAction<Thread>) () -> new IoThread(name, task));
     }
 
     /**
-     * Runs tasks on up to so many threads of this kind, in the order in which they come. Its threads end when they were idle for some seconds, or when it is
-     * shut down; in any other pool they would not hear of that.
+     * Creates a FIFO pool of at most the given number of these threads. They exit after a few idle seconds, or on
+     * shutdown. In any other pool they would ignore the interrupt that signals a shutdown.
      */
     public static ThreadPoolExecutor pool(String name, int threads) {
         return new Pool(name, threads);
@@ -96,12 +102,15 @@ public final class IoThread extends Thread {
         }
     }
 
-    /** Runs tasks on threads of this kind, each at once. */
+    /** Returns an executor that starts each task immediately, on one of these threads. */
     public static Executor executor() {
         return SPARE;
     }
 
-    /** Does something on a thread of this kind and waits for it, through interrupts, which are kept for the caller. */
+    /**
+     * Runs a task on one of these threads, and waits for it uninterruptibly. The caller's interrupt status is
+     * preserved.
+     */
     public static <T> T call(Task<T> task) throws IOException {
         if (Thread.currentThread() instanceof IoThread) {
             return task.run();
@@ -109,7 +118,7 @@ public final class IoThread extends Thread {
         return await(begin(task));
     }
 
-    /** Has something done on a thread of this kind. */
+    /** Starts a task on one of these threads. */
     public static <T> FutureTask<T> begin(Task<T> task) {
         FutureTask<T> future = new FutureTask<>(task::run);
         SPARE.execute(future);
@@ -124,7 +133,7 @@ public final class IoThread extends Thread {
         });
     }
 
-    /** Waits for what was begun, through interrupts, which are kept for the caller. */
+    /** Waits uninterruptibly for a started task. The caller's interrupt status is preserved. */
     public static <T> T await(FutureTask<T> future) throws IOException {
         boolean interrupted = false;
         try {
@@ -144,7 +153,7 @@ public final class IoThread extends Thread {
         }
     }
 
-    /** The very object that was thrown, as what it is. */
+    /** Rethrows an unchecked failure unchanged, and returns any other as an {@link IOException}. */
     private static IOException thrown(@Nullable Throwable thrown) {
         if (thrown instanceof RuntimeException unchecked) {
             throw unchecked;

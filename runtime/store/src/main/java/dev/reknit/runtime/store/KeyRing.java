@@ -26,7 +26,7 @@ public final class KeyRing implements KeyProvider {
     private static final int KEY_BYTES = 32;
     private static final Set<PosixFilePermission> OTHERS = PosixFilePermissions.fromString("---rwxrwx");
 
-    /** What others may do with a file of the system's administrator: its group may read it. */
+    /** The additional permission that is allowed for a file owned by root: its group may read it. */
     private static final Set<PosixFilePermission> GROUPS_READING = PosixFilePermissions.fromString("---r-----");
 
     private final String origin;
@@ -75,7 +75,7 @@ public final class KeyRing implements KeyProvider {
 
     private static void checkAccess(Path file) throws IOException {
         if (Files.getFileAttributeView(file, PosixFileAttributeView.class) == null) {
-            return; // Windows has other rules, which the folder of the file decides.
+            return; // Windows has no POSIX permissions; the folder's access control applies.
         }
         boolean isRoots = Integer.valueOf(0).equals(Files.getAttribute(file, "unix:uid"));
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
@@ -90,14 +90,14 @@ public final class KeyRing implements KeyProvider {
         }
     }
 
-    /** The rule of PostgreSQL for its keys. */
+    /** Applies the rule that PostgreSQL uses for its private keys. */
     static boolean isOpenToOthers(boolean isRoots, Set<PosixFilePermission> permissions) {
         return permissions.stream()
                 .anyMatch(each -> OTHERS.contains(each) && !(isRoots && GROUPS_READING.contains(each)));
     }
 
     /**
-     * The keys in an environment variable.
+     * Loads the keys from an environment variable.
      *
      * @throws StoreException if it is not set, or does not have the form above
      */
@@ -126,7 +126,7 @@ public final class KeyRing implements KeyProvider {
         current = id;
     }
 
-    /** The text itself is never told. */
+    /** Decodes a key. Error messages never contain its text. */
     private byte[] decoded(String id, String text) {
         byte[] key = {};
         try {

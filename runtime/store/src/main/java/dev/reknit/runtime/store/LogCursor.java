@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
 /**
- * Follows a log that is being written, and tells how far its segments are filled. Each record is read and checked once;
- * no keys are needed. For one thread.
+ * Follows a journal that is being written, and reports how far its segments are filled. Each record is read and checked
+ * once; no keys are needed. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -28,12 +28,12 @@ public final class LogCursor {
     private long needed;
     private long first;
 
-    /** Begins before the first record. */
+    /** Creates a cursor before the first record. */
     public LogCursor(Folder folder) {
         this.folder = folder;
     }
 
-    /** The number that a log drew when it was begun; its copies have the same. */
+    /** Returns the random id that a journal got when it was created. Its copies have the same id. */
     public static long id(Folder folder) throws IOException {
         long last = Collections.max(Segments.in(folder));
         try (DataFile file = folder.open(Segments.name(last))) {
@@ -42,10 +42,10 @@ public final class LogCursor {
     }
 
     /**
-     * Goes on to a record.
+     * Advances to a record.
      *
      * @param from the first position that is needed
-     * @param position of a record that is safe, not before the one of the last call
+     * @param position a durable position, not lower than that of the last call
      * @return the segments up to that record, oldest first
      * @throws StoreCorruptException if a record is not valid
      */
@@ -99,7 +99,7 @@ public final class LogCursor {
         }
     }
 
-    /** Where in the window some bytes of the file are. */
+    /** Loads a range of the file into the window if necessary, and returns its offset there. */
     private int load(DataFile file, long offset, int bytes) throws IOException {
         if (offset + bytes > windowEnd) {
             int wanted = Math.max(WINDOW, bytes);

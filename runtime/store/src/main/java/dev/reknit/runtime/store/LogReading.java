@@ -3,15 +3,15 @@ package dev.reknit.runtime.store;
 import java.io.IOException;
 import java.util.NavigableSet;
 
-/** Reads the records of a log that are known to be there. */
+/** Reads a range of journal records that are known to exist. */
 final class LogReading {
     private LogReading() {}
 
     /**
-     * Reads from segment to segment.
+     * Reads the records across segments.
      *
      * @param firsts the first positions of all segments
-     * @param last the last position that is read
+     * @param last the last position to read
      */
     static void read(Folder folder, NavigableSet<Long> firsts, long last, Reading reading) {
         if (reading.from() < firsts.first()) {

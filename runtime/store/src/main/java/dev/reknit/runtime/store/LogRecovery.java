@@ -10,12 +10,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opening a log. Reads and checks every record; refuses what a crash does not explain, before anything is changed; cuts off a torn
- * end. Then it makes safe what it found: records of the last batch may be readable and not on the disk, because only the process went
- * down before they were forced, or because forcing them failed; and who opens the log builds upon them. After a failed
- * force, forcing again does nothing ({@link DataFile#force}), so the last batch is written once more, as it stands.
+ * Recovers a journal when it is opened. Checks every record, and rejects damage that no crash explains before it
+ * changes anything. Then truncates a torn tail, and makes the remaining records durable.
  *
- * <p>Can be stopped at any point and begun again.
+ * <p>The records of the last batch may be readable without being on disk: the process may have died before the fsync,
+ * or the fsync may have failed. Later writes depend on those records. Repeating a failed fsync has no effect
+ * ({@link DataFile#force}), so the last batch is rewritten unchanged.
+ *
+ * <p>Recovery is idempotent, and may be interrupted at any point.
  */
 final class LogRecovery {
     private final Folder folder;
@@ -25,14 +27,14 @@ final class LogRecovery {
     private final int firstSegmentBytes;
 
     /**
-     * A log that is ready to be appended to.
+     * A journal that is ready for appending.
      *
-     * @param id drawn at random when it was begun
-     * @param firsts the first numbers of its segments
-     * @param segment the last of them
+     * @param id the random id that it got when it was created
+     * @param firsts the first record numbers of its segments
+     * @param segment the last segment
      * @param next the number of the next record
-     * @param closed whether the last record is the mark of closing
-     * @param torn what was cut off, or null
+     * @param closed whether the last record is the clean-shutdown marker
+     * @param torn the torn write that was truncated, or null
      */
     record Recovered(
             long id,
@@ -52,9 +54,9 @@ final class LogRecovery {
     }
 
     /**
-     * Opens the log.
+     * Opens the journal.
      *
-     * @param from the first record that has to be there; 0 for wherever the log begins
+     * @param from the first record that must exist; 0 for wherever the journal begins
      */
     Recovered recover(long from, Reading reading) throws IOException {
         Segments.deleteUnborn(folder);
@@ -89,7 +91,7 @@ final class LogRecovery {
         return Segments.publish(folder, Segments.prepare(folder, (int) header.extent()), header, cipher);
     }
 
-    /** The last segment, if all are whole and fit together. */
+    /** Checks that all segments are intact and contiguous, and returns the scan of the last one. */
     SegmentScan scan(List<Long> firsts, Reading reading) throws IOException {
         SegmentScan last = null;
         for (int i = 0; i < firsts.size(); i++) {
@@ -100,7 +102,7 @@ final class LogRecovery {
             if (last.flaw() != null && last.flaw().isDamage()) {
                 throw new StoreCorruptException(folder.toString(), last.flaw());
             }
-            secrets.cipher(Objects.requireNonNull(last.header())); // Its key has to be there.
+            secrets.cipher(Objects.requireNonNull(last.header())); // Throws if the segment's key is missing.
         }
         return Objects.requireNonNull(last);
     }
@@ -127,7 +129,7 @@ final class LogRecovery {
         });
     }
 
-    /** Of the same log, with the key and the format of today. */
+    /** Returns the header for the journal's next segment, with the current key and format. */
     private FileHeader following(FileHeader header, long first) {
         return secrets.header(FileHeader.Kind.SEGMENT, header.id(), first, settings.segmentBytes());
     }

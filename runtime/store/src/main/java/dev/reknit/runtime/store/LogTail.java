@@ -27,7 +27,7 @@ public final class LogTail {
         return file;
     }
 
-    /** Returns where the bytes belong in the segment. All before it is durable. */
+    /** Returns the offset of the bytes in the segment. Everything before it is durable. */
     public long offset() {
         return offset;
     }

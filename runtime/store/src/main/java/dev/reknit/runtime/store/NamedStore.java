@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A store as those see it who use it by its name: what becomes of them when it ends is decided here. */
+/** The store that applications open by name. It applies the {@link OnFailure} policy, and checks fencing tokens. */
 final class NamedStore extends ForwardingStore {
-    /** Beyond all positions that a log has. */
+    /** The base of the positions of unsaved records, above every real position. */
     private static final long UNSAVED = 1L << 62;
 
     private final String name;
@@ -19,7 +19,7 @@ final class NamedStore extends ForwardingStore {
     private final FencingTokens tokens;
     private final AtomicBoolean told = new AtomicBoolean();
 
-    /** How many records were given up since the store ended, where objects go on in memory. */
+    /** The number of records dropped since the store failed, if objects continue in memory. */
     private final AtomicLong unsaved = new AtomicLong();
 
     private volatile long keptFrom = Long.MAX_VALUE;
@@ -47,7 +47,7 @@ final class NamedStore extends ForwardingStore {
         return UNSAVED + unsaved.incrementAndGet();
     }
 
-    /** For one that had ended before it was opened. */
+    /** Applies the failure policy if the store had already failed when it was opened. */
     void tellIfEnded() {
         StoreFailedException failure = store.failure();
         if (failure != null) {
@@ -59,7 +59,7 @@ final class NamedStore extends ForwardingStore {
         return onFailure == OnFailure.MEMORY && store.failure() != null;
     }
 
-    /** Throws what was caught, unless objects go on without the store. */
+    /** Reports a failure once, and rethrows it unless objects continue in memory. */
     private void ended(StoreFailedException failure) {
         boolean inMemory = onFailure == OnFailure.MEMORY;
         if (!store.isStandby() && !told.getAndSet(true)) {
@@ -112,7 +112,7 @@ final class NamedStore extends ForwardingStore {
         store.prune(end);
     }
 
-    /** Has the log be kept from a position on, whoever wants to prune it. */
+    /** Retains the journal from a position on, regardless of requests to prune it. */
     void keepFrom(long position) {
         keptFrom = position;
     }

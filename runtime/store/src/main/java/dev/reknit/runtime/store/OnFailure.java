@@ -1,7 +1,7 @@
 package dev.reknit.runtime.store;
 
 /**
- * What becomes of objects whose store has ended. In neither case is anything lost that was acknowledged before.
+ * How durable objects behave after their store has failed. Neither choice loses data that was acknowledged earlier.
  *
  * @hidden Internal; not part of the API.
  */
@@ -9,6 +9,6 @@ public enum OnFailure {
     /** Calls that need the store fail. */
     FAIL,
 
-    /** Objects go on in memory: what is done from then on is not saved, and is lost with the process. */
+    /** Objects continue in memory. Later changes are not saved, and are lost when the process exits. */
     MEMORY
 }

@@ -7,19 +7,19 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.zip.Deflater;
 
 /**
- * The data of a record on its way into a {@link BackupFileWriter}: compressed where that makes it smaller. Made by any thread, so that several can
- * compress for one file.
+ * The data of a record for a {@link BackupFileWriter}, compressed if that makes it smaller. Any thread may create one,
+ * so that several threads can compress for one file.
  *
  * @hidden Internal; not part of the API.
  */
 public final class PackedRecord {
-    /** Shorter ones are left as they are. */
+    /** Shorter records are not compressed. */
     private static final int LEAST_BYTES = 64;
 
-    /** Of longer ones, so much is tried first: to find that the whole cannot be compressed takes longer than to compress it. */
+    /** Long records are first sampled in chunks of this size, since incompressible data is the slowest to compress. */
     private static final int SAMPLE = 8 << 10;
 
-    /** Those that are not in use. Each has 256 KiB outside the heap, too much to leave one with every thread that comes by. */
+    /** The idle deflaters. Each holds 256 KiB of native memory, which is too much to keep one for each thread. */
     private static final Queue<Deflater> DEFLATERS =
             new ArrayBlockingQueue<>(Runtime.getRuntime().availableProcessors() + 1);
 
@@ -31,7 +31,7 @@ public final class PackedRecord {
         this.data = data;
     }
 
-    /** Takes data, which is not to be changed afterwards. */
+    /** Compresses data with Deflate. The caller must not change the array afterwards. */
     public static PackedRecord of(byte[] data) {
         if (data.length < LEAST_BYTES || !isWorthIt(data)) {
             return new PackedRecord(0, ByteBuffer.wrap(data));
@@ -45,7 +45,7 @@ public final class PackedRecord {
                         ByteBuffer.wrap(packed, 0, Contents.LENGTH + length).putInt(0, data.length));
     }
 
-    /** The same by Zstandard, if this program has its library; whoever reads it needs that, too. */
+    /** Compresses data with Zstandard if its library is available. Readers then need that library, too. */
     public static PackedRecord fastest(byte[] data) {
         if (data.length < LEAST_BYTES || !Zstandard.isThere()) {
             return of(data);
@@ -66,7 +66,7 @@ public final class PackedRecord {
                 || deflate(data, data.length - SAMPLE, SAMPLE, most, 0) >= 0;
     }
 
-    /** How many bytes it has become; -1 if there is no room for them. */
+    /** Returns the compressed length, or -1 if the result does not fit. */
     private static int deflate(byte[] data, int from, int length, byte[] into, int at) {
         Deflater spare = DEFLATERS.poll();
         Deflater deflater = spare != null ? spare : new Deflater(Deflater.BEST_SPEED);
@@ -91,7 +91,7 @@ public final class PackedRecord {
         return data;
     }
 
-    /** How long it has become. */
+    /** Returns the length after compression. */
     public int length() {
         return data.remaining();
     }

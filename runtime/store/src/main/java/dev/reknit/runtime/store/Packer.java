@@ -5,16 +5,16 @@ import java.nio.ByteBuffer;
 import java.util.zip.Deflater;
 import org.jspecify.annotations.Nullable;
 
-/** Compresses records where that makes them smaller, quickly rather than well. For one thread. */
+/** Compresses records if that makes them smaller, favouring speed over ratio. Not thread-safe. */
 final class Packer implements AutoCloseable {
-    /** Shorter records are left as they are. */
+    /** Shorter records are not compressed. */
     private static final int LEAST_BYTES = 64;
 
     private final Deflater deflater = new Deflater(Deflater.BEST_SPEED);
     private ByteBuffer plain = ByteBuffer.allocate(8 << 10);
     private ByteBuffer packed = ByteBuffer.allocate(8 << 10);
 
-    /** What a writer writes, from position to limit; good until the next call. */
+    /** Returns the bytes that a writer produces, from position to limit. The buffer is valid until the next call. */
     ByteBuffer written(RecordWriter data) {
         while (true) {
             try {
@@ -32,7 +32,7 @@ final class Packer implements AutoCloseable {
         }
     }
 
-    /** The same compressed, behind the length that it has, from position to limit; null if that would not be smaller. */
+    /** Returns the compressed data, prefixed with its original length; null if that would not be smaller. */
     @Nullable
     ByteBuffer packed(ByteBuffer data) {
         int length = data.remaining();
@@ -45,7 +45,7 @@ final class Packer implements AutoCloseable {
         deflater.reset();
         deflater.setInput(data.duplicate());
         deflater.finish();
-        // No more than one byte less: then it is finished only if it has become smaller.
+        // The limit is one byte below the input, so the deflater finishes only if the result is smaller.
         packed.clear().limit(length - 1).putInt(length);
         deflater.deflate(packed);
         return deflater.finished() ? packed.flip() : null;

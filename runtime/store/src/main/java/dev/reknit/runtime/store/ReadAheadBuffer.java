@@ -6,17 +6,17 @@ import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a file that is in memory, for reading it mostly forward. What follows it is read meanwhile by another thread, so
- * that reading and checking take the time of the longer of the two. A record may go over the border: its beginning is copied
- * before the bytes that were read ahead, where there is some room for it. Not safe for use by several threads.
+ * A window on a file that is read mostly forward. Another thread prefetches the next block, so that reading overlaps
+ * with checking. If a record spans two blocks, its beginning is copied into space reserved in front of the prefetched
+ * bytes. Not thread-safe.
  *
- * <p>The file is not mapped into memory: if it became shorter, the process would die.
+ * <p>The file is not memory-mapped, because truncating a mapped file would crash the process.
  */
 final class ReadAheadBuffer {
-    /** How many bytes are read at once unless told otherwise. */
+    /** The default block size. */
     static final int BYTES = 1 << 20;
 
-    /** The longest beginning of a record for which there is room before what is read ahead. */
+    /** The space reserved in front of a prefetched block, for the beginning of a record. */
     private static final int OVERLAP = 64 << 10;
 
     private final DataFile file;
@@ -24,25 +24,25 @@ final class ReadAheadBuffer {
     private final int bytes;
     private ByteBuffer buffer;
 
-    /** Kept for what is read ahead next. */
+    /** The buffer to reuse for the next prefetch. */
     private @Nullable ByteBuffer spare;
 
     private @Nullable Ahead ahead;
 
-    /** The offset in the file of what stands at index 0, and those where that what is loaded begins and ends. */
+    /** The file offset of index 0 of the buffer. {@link #first} and {@link #loaded} bound the valid range. */
     private long start;
 
     private long first;
     private long loaded;
 
-    /** The bytes that follow what is loaded, on their way into a buffer behind room for a beginning. */
+    /** A running prefetch of the next block, which is read into a buffer after the reserved space. */
     private record Ahead(ByteBuffer into, FutureTask<Integer> reading) {}
 
     /**
-     * Creates a window with nothing in it.
+     * Creates an empty window.
      *
-     * @param end the offset behind the last byte to be read; the file has no fewer
-     * @param bytes how many are read at once, if they are there
+     * @param end the offset after the last byte to read; the file is at least that long
+     * @param bytes the block size
      */
     ReadAheadBuffer(DataFile file, long end, int bytes) {
         this.file = file;
@@ -53,15 +53,15 @@ final class ReadAheadBuffer {
         this.buffer = end <= OVERLAP ? ByteBuffer.allocate(capacity) : ByteBuffer.allocateDirect(capacity);
     }
 
-    /** Room for the beginning of a record; none where all is read at once. */
+    /** Returns the reserved space, which is not needed if the file fits in one block. */
     private int overlap() {
         return bytes < end ? OVERLAP : 0;
     }
 
     /**
-     * Has bytes in the buffer.
+     * Loads a range of the file into the buffer.
      *
-     * @return the index where they begin; -1 if the file has not so many from there
+     * @return the buffer index at which the range begins; -1 if the file ends before the range does
      */
     int load(long offset, long length) throws IOException {
         if (offset < first || offset + length > loaded) {
@@ -76,7 +76,7 @@ final class ReadAheadBuffer {
     private void move(long offset, int length) throws IOException {
         Ahead taken = ahead;
         ahead = null;
-        // Waited for in any case: one at a time reads.
+        // Always wait for the prefetch, so that only one thread reads at a time.
         int read = taken == null ? 0 : IoThread.await(taken.reading);
         if (taken != null && offset >= first && loaded - offset <= OVERLAP && offset + length <= loaded + read) {
             goOn(taken.into, read, offset);
@@ -88,7 +88,7 @@ final class ReadAheadBuffer {
         }
     }
 
-    /** Goes on to what was read ahead. */
+    /** Switches to the prefetched block. */
     private void goOn(ByteBuffer next, int read, long offset) {
         int before = (int) Math.max(0, loaded - offset);
         int border = (int) (loaded - start);
@@ -124,7 +124,7 @@ final class ReadAheadBuffer {
         buffer.limit(read);
     }
 
-    /** What is loaded; changes with each {@link #load}. */
+    /** Returns the buffer. Each {@link #load} may replace it. */
     ByteBuffer buffer() {
         return buffer;
     }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A file that nobody changes.
+ * The base class of read-only files.
  *
  * @hidden Internal; not part of the API.
  */

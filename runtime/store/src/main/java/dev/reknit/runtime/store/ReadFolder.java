@@ -3,7 +3,7 @@ package dev.reknit.runtime.store;
 import java.io.IOException;
 
 /**
- * A folder that nobody changes.
+ * The base class of read-only folders.
  *
  * @hidden Internal; not part of the API.
  */

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A folder on a disk that is only looked at: nothing in it is changed, and no lock is taken, so another process may have it open. A folder
- * that is not there is empty. Safe for use by several threads.
+ * A read-only view of a folder on a disk. It takes no lock, so another process may have the folder open. A missing
+ * folder appears empty. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public final class ReadOnlyFolder extends ReadFolder {
     private final Path path;
 
-    /** Looks at a folder. */
+    /** Creates a view of a folder. */
     public ReadOnlyFolder(Path path) {
         this.path = Locations.path(path).toAbsolutePath().normalize();
     }

@@ -1,17 +1,17 @@
 package dev.reknit.runtime.store;
 
 /**
- * Which records of a log are read, and not only checked.
+ * Selects the journal records that a scan decodes. All others are only checked.
  *
- * @param from the first position
- * @param reader is given them
- * @param secrets what they may be encrypted with; asked for when the first is read
+ * @param from the first position to decode
+ * @param reader receives the decoded records
+ * @param secrets the keys, which are requested when the first record is decoded
  */
 record Reading(long from, RecordReader reader, StoreEncryption secrets) {
-    /** Records are only checked. */
+    /** Only checks the records. */
     static final Reading NOTHING = of(StoreEncryption.NONE);
 
-    /** Records are only checked, and their files' keys asked for. */
+    /** Returns a reading that only checks the records, and has the keys of their files. */
     static Reading of(StoreEncryption secrets) {
         return new Reading(Long.MAX_VALUE, (position, type, data) -> {}, secrets);
     }

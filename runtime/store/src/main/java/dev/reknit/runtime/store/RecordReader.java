@@ -12,8 +12,8 @@ public interface RecordReader {
     /**
      * Handles one record. An exception stops the reading and reaches the caller.
      *
-     * @param position of the record in the log
-     * @param type the one that it was appended with, 1 to 254
+     * @param position the position of the record in the journal
+     * @param type the type that it was appended with, 1 to 254
      * @param data from position to limit, big-endian; read-only, and valid until this method returns
      */
     void read(long position, int type, ByteBuffer data);

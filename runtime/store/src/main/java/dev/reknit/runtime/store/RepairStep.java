@@ -3,29 +3,29 @@ package dev.reknit.runtime.store;
 import java.util.List;
 
 /**
- * What a repair does with the segments of a log.
+ * The plan for repairing the segments of a journal.
  *
- * @param behind those behind the damage, which are set aside first, the last one first: so the store is damaged, and is repaired again, if
- *     that does not come to its end
- * @param useless those that this is done to then
- * @param first where the log begins afterwards
- * @param last where it ends afterwards
+ * @param behind the segments after the damage. They are quarantined first, newest first, so that an interrupted repair
+ *     leaves a store that is still detected as damaged, and is repaired again
+ * @param useless the segments to which the action then applies
+ * @param first the first position of the repaired journal
+ * @param last the last position of the repaired journal
  */
 record RepairStep(Kind kind, List<SegmentScan> behind, List<SegmentScan> useless, long first, long last) {
-    /** What is done. */
+    /** The action of a repair. */
     enum Kind {
         NOTHING,
-        /** The useless one is cut off behind its last valid record. */
+        /** Truncates the damaged segment after its last valid record. */
         CUT_OFF,
-        /** A new segment takes the place of the useless ones, because no snapshot's position may be used again. */
+        /** Replaces the segments with a new one, because a position that a snapshot covers must not be reused. */
         BEGIN_ANEW,
         SET_ASIDE
     }
 
     /**
-     * Finds it.
+     * Plans the repair.
      *
-     * @param reach the last position of which a whole snapshot tells; 0 for none
+     * @param reach the last position that an intact snapshot covers; 0 for none
      */
     static RepairStep of(List<SegmentScan> segments, long reach) {
         int damaged = 0;
@@ -51,7 +51,7 @@ record RepairStep(Kind kind, List<SegmentScan> behind, List<SegmentScan> useless
         return cut(segments, damaged, reach);
     }
 
-    /** The index from which on no segment is damaged. */
+    /** Returns the index after the last damaged segment. */
     private static int wholeFrom(List<SegmentScan> segments) {
         int from = segments.size();
         while (from > 0 && !segments.get(from - 1).isDamaged()) {

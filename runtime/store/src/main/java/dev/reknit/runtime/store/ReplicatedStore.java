@@ -10,39 +10,40 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place where several processes have the same objects at the same time: each makes every journaled call, in one order. Safe for use by several threads.
+ * A store whose objects are replicated: several processes hold them at the same time, and each executes every journaled
+ * call in the same order. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public interface ReplicatedStore extends AutoCloseable {
-    /** How the name of a member's folder begins, within that of its store. */
+    /** The prefix of the name of a member's folder, within the store's folder. */
     String FOLDER = "replica-";
 
-    /** What the members of a store know each other by; the name of the folder that has the log of each. */
+    /** Returns the group id that the members of a store share. It also names the folder with each member's log. */
     static UUID id(String store) {
         return UUID.nameUUIDFromBytes(("reknit store " + store).getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * What became of a call.
+     * The outcome of a call.
      *
-     * @param failure what it threw; null if it returned
+     * @param failure the exception that it threw; null if it returned
      */
     record Outcome(@Nullable Object result, @Nullable Throwable failure) {}
 
     /**
-     * A call as a replica has encoded it.
+     * A call, encoded by a replica.
      *
-     * @param index of its entry in the log; 0 if that is not known
-     * @param millis when it was made
+     * @param index the index of its log entry; 0 if unknown
+     * @param millis the time of the call
      */
     record TimedCall(long index, long millis, byte[] call) {}
 
     /**
-     * All that is known of an object.
+     * The saved data of an object.
      *
-     * @param state as a replica has saved it
-     * @param index of the last call that is in that
+     * @param state the state that a replica saved
+     * @param index the index of the last call that the state includes
      * @param later the calls since then
      */
     record Saved(byte[] state, long index, List<TimedCall> later) {}
@@ -65,20 +66,26 @@ public interface ReplicatedStore extends AutoCloseable {
         boolean holds(byte[] state);
     }
 
-    /** An object as this process has it. The store decides when it changes; calls of its methods that only read may come at any time. */
+    /**
+     * This process's instance of a replicated object. Only the store changes it; read-only methods may be called at any
+     * time.
+     */
     interface Replica {
-        /** What it is known by, in all processes. */
+        /** Returns the object's identity, which is the same in all processes. */
         Member member();
 
         /**
-         * Makes a call, which a replica of the object has encoded.
+         * Executes a call that a replica of the object has encoded.
          *
-         * @param millis when it is made, in ms since 1970-01-01T00:00Z
-         * @throws RuntimeException if this version of the program cannot make it; nothing has changed
+         * @param millis the time of the call, in milliseconds since the epoch
+         * @throws RuntimeException if this version of the application cannot execute it; nothing has changed
          */
         Outcome make(byte[] call, long millis);
 
-        /** Returns a hash of its code and final fields. Instances with equal variants compute equal outcomes; 0 is unknown. */
+        /**
+         * Returns a hash of its code and final fields. Instances with equal variants compute equal outcomes; 0 is
+         * unknown.
+         */
         default long variant() {
             return 0;
         }
@@ -88,13 +95,13 @@ public interface ReplicatedStore extends AutoCloseable {
             throw new UnsupportedOperationException(this + " cannot roll calls back");
         }
 
-        /** The names that its class had. */
+        /** Returns the former names of the object's class. */
         List<String> formerNames();
 
-        /** Whether something else than a call has changed it, so that it has to be loaded anew. */
+        /** Returns whether the object was changed outside of a replicated call, and so must be reloaded. */
         boolean isSpoiled();
 
-        /** Does something while nobody reads it. */
+        /** Runs a task while readers of the object are excluded. */
         void exclusively(Runnable task);
 
         /** As {@link #exclusively}, but may return false instead of waiting longer than {@code nanos}. */
@@ -103,7 +110,9 @@ public interface ReplicatedStore extends AutoCloseable {
             return true;
         }
 
-        /** Returns whether the instance stands for its key, and starts afresh when another process removes the object. */
+        /**
+         * Returns whether the instance stands for its key, and starts afresh when another process removes the object.
+         */
         default boolean outlivesRemoval() {
             return false;
         }
@@ -116,74 +125,78 @@ public interface ReplicatedStore extends AutoCloseable {
         /** Rejects all further calls, because the object was removed. Does not wait. */
         default void removed() {}
 
-        /** Whether its class asks for a checkpoint after so many calls, the first of which was so long ago. */
+        /**
+         * Returns whether the class's triggers request a checkpoint, given the number of unsaved calls and the age of
+         * the oldest.
+         */
         boolean isDue(long calls, long nanos);
 
         /**
-         * All that it holds.
+         * Returns the encoded state.
          *
-         * @throws dev.reknit.StateCaptureException if something cannot be saved
+         * @throws dev.reknit.StateCaptureException if a value cannot be saved
          */
         byte[] save();
 
         /**
-         * Has it hold what a replica has saved.
+         * Loads a state that a replica has saved.
          *
-         * @throws RuntimeException if this version of the program cannot read it; it may hold a part of it
+         * @throws RuntimeException if this version of the application cannot read it; the object may be partly loaded
          */
         void load(byte[] state);
 
-        /** What a call returned, for another process; null if it cannot be saved. */
+        /** Encodes the result of a call for another process. Returns null if it cannot be saved. */
         byte @Nullable [] encode(@Nullable Object result);
 
-        /** Undoes {@link #encode}. */
+        /** Decodes the result of {@link #encode}. */
         @Nullable
         Object decode(byte[] result);
     }
 
     /**
-     * Has an object that was constructed recovered from the store that this process had before it had others, if that takes its class. All begin with that.
+     * Recovers a newly constructed object from the store that this process used before it joined a cluster, if that
+     * store applies to its class. All members start from that state.
      *
      * @throws StoreException if that store cannot be opened
      */
     void before(Member object, Consumer<Store> recovery);
 
     /**
-     * Takes up an object that was constructed. It has what the others have when this returns, if anything is known of it here.
+     * Registers a newly constructed object, and loads its replicated state if this member has any.
      *
-     * @throws IllegalStateException if this process has it already
-     * @throws RuntimeException if it cannot be made what it was
+     * @throws IllegalStateException if this process already has an instance of the object
+     * @throws RuntimeException if the state cannot be restored
      */
     void join(Replica replica);
 
     /**
-     * Has every process make a call, and waits until this is certain.
+     * Replicates a call, and waits until it is committed.
      *
-     * @param method that is called, for messages
-     * @param memory of the caller's attempts, which are one call
-     * @return what it returned
-     * @throws dev.reknit.NoQuorumException if it was not made
-     * @throws dev.reknit.OutcomeUnknownException if nobody knows
-     * @throws Throwable what it threw
+     * @param method the called method, for messages
+     * @param memory shared by the caller's attempts, which count as one call
+     * @return the result of the call
+     * @throws dev.reknit.NoQuorumException if the call was not executed
+     * @throws dev.reknit.OutcomeUnknownException if it may or may not have been executed
+     * @throws Throwable the exception that the call threw
      */
     @Nullable
     Object call(Replica replica, byte[] call, String method, CallMemory memory) throws Throwable;
 
     /**
-     * Waits until an object here has all calls that have returned anywhere.
+     * Waits until the local object includes every call that has returned in any process.
      *
-     * @param method that is about to read it, for messages
-     * @throws dev.reknit.NoQuorumException if that cannot be known
+     * @param method the method that is about to read the object, for messages
+     * @throws dev.reknit.NoQuorumException if that cannot be confirmed
      */
     void awaitNewest(Replica replica, String method);
 
-    /** Has what an object holds be on the disk of this process. */
+    /** Writes the state of the objects to this member's disk. */
     void save();
 
-    /** Gives up an object, which may be constructed anew. */
+    /** Unregisters an instance, so that the object may be constructed again. */
     void leave(Replica replica);
 
-    /** The objects that there are. */
+    /** Returns the existing objects. */
     List<Member> objects();
 
     /** Returns the first keys of the objects with a name, in order, after one key or from the start for null. */
@@ -207,7 +220,7 @@ public interface ReplicatedStore extends AutoCloseable {
         return null;
     }
 
-    /** Lets go of an instance if its object was removed or nothing else refers to it, so that another can join. */
+    /** Releases an instance if its object was removed or nothing else refers to it, so that another can join. */
     default void vacate(Member object) {}
 
     /**
@@ -220,7 +233,7 @@ public interface ReplicatedStore extends AutoCloseable {
         throw new StoreException("The " + this + " cannot remove objects", null);
     }
 
-    /** Ends the part of this process; others go on. */
+    /** Stops this member. The others continue. */
     @Override
     void close();
 }

@@ -6,12 +6,13 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one segment anew without some of its records, under another name, and gives it the name of the old one when it is safe: after a crash the folder has
- * either. Where a record was, the mark of an orderly closing stands, which keeps its number and says nothing. All others are copied as they stand, so what
- * they say of those before them still holds.
+ * Rewrites one segment without some of its records. The copy is written under a temporary name and renamed once it is
+ * durable, so a crash leaves either version. An erased record is replaced by a clean-shutdown marker, which keeps its
+ * number and has no data. All other records are copied unchanged, so their statements about which earlier records were
+ * durable still hold.
  */
 final class SegmentErasure {
-    /** What the new segment is called until all of it is safe. */
+    /** The temporary name of the new segment. */
     static final String UNBORN = "segment.tmp";
 
     private static final int CHUNK = 1 << 20;
@@ -36,10 +37,10 @@ final class SegmentErasure {
     }
 
     /**
-     * Erases records of a segment that is not written to any more.
+     * Erases records of a segment that is no longer written.
      *
      * @param first the number of its first record
-     * @param following that of the segment behind it
+     * @param following the number of the first record of the next segment
      */
     static void of(
             Folder folder,
@@ -89,10 +90,10 @@ final class SegmentErasure {
     }
 
     /**
-     * Goes through the records.
+     * Applies the eraser to each record.
      *
-     * @param to takes what remains; null to look only
-     * @return whether there is anything to be erased
+     * @param to receives the remaining records; null for a dry run
+     * @return whether any record is erased or replaced
      */
     private boolean go(DataFile file, @Nullable DataFile to) throws IOException {
         Frames frames = new Frames(file, header.extent(), header.id(), header.number());

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Names and making of segments. */
+/** Names and creates segment files. */
 final class Segments {
-    /** What a segment is called while it is made. */
+    /** The temporary name of a segment while it is prepared. */
     static final String UNBORN = "next.tmp";
 
     private static final String SUFFIX = ".log";
@@ -27,12 +27,12 @@ final class Segments {
         return "0".repeat(DIGITS - digits.length()) + digits + suffix;
     }
 
-    /** The numbers of the first records of all segments, rising. */
+    /** Returns the first record numbers of all segments, in ascending order. */
     static List<Long> in(Folder folder) throws IOException {
         return numbers(folder, SUFFIX);
     }
 
-    /** The numbers in the names that end so, rising; other names are left out. */
+    /** Returns the numbers in the file names with a suffix, in ascending order. Other names are ignored. */
     static List<Long> numbers(Folder folder, String suffix) throws IOException {
         return folder.list().stream()
                 .map(each -> number(each, suffix))
@@ -51,8 +51,8 @@ final class Segments {
     }
 
     /**
-     * Takes the disk's room for a segment, so that writing records changes nothing but bytes that are there. If that fails, the room is
-     * given back: the lack of it may be why.
+     * Preallocates a segment, so that appending changes no file metadata. On failure the file is deleted, since the
+     * disk may be full.
      */
     static DataFile prepare(Folder folder, int bytes) throws IOException {
         DataFile file = folder.create(UNBORN);
@@ -72,7 +72,7 @@ final class Segments {
         }
     }
 
-    /** Does something with a file, and closes the file only if that fails. */
+    /** Runs a task, and closes a file only if the task fails. */
     static <T> T orClose(DataFile file, IoThread.Task<T> task) throws IOException {
         boolean done = false;
         try {
@@ -86,14 +86,14 @@ final class Segments {
         }
     }
 
-    /** Deletes what was prepared and never became a segment. */
+    /** Deletes a prepared file that never became a segment. */
     static void deleteUnborn(Folder folder) throws IOException {
         if (folder.list().contains(UNBORN)) {
             folder.delete(UNBORN);
         }
     }
 
-    /** Writes zeros from one offset to the other. */
+    /** Fills a range of a file with zeros. */
     static void zero(DataFile file, long from, long to) throws IOException {
         ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(CHUNK, Math.max(0, to - from)));
         for (long at = from; at < to; at += zeros.capacity()) {
@@ -101,7 +101,10 @@ final class Segments {
         }
     }
 
-    /** Makes the prepared file a segment. It has its name, after a crash too, only with a header that is safe. */
+    /**
+     * Turns the prepared file into a segment. The header is fsynced before the rename, so no crash leaves a segment
+     * without one.
+     */
     static Segment publish(Folder folder, DataFile prepared, FileHeader header, @Nullable FileCipher cipher)
             throws IOException {
         return orClose(prepared, () -> {

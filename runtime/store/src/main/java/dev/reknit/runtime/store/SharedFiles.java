@@ -13,14 +13,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files in folders that several processes write to without a lock. To be used on an {@link IoThread}.
+ * Operations on folders that several processes write to without a lock. Call them on an {@link IoThread}.
  *
  * @hidden Internal; not part of the API.
  */
 public final class SharedFiles {
     private SharedFiles() {}
 
-    /** Creates a folder for its owner alone, and those above it, so that they are there after a crash. */
+    /** Durably creates a folder and its parents, accessible only to their owner. */
     public static void createFolder(Path folder) throws IOException {
         try {
             DiskFolder.create(folder);
@@ -28,11 +28,14 @@ public final class SharedFiles {
             if (!Files.isDirectory(Path.of(e.getFile()))) {
                 throw new IOException(e.getFile() + " is a file; name a folder", e);
             }
-            createFolder(folder); // Another process was quicker with a part of the path.
+            createFolder(folder); // Another process has just created a part of the path.
         }
     }
 
-    /** Creates a file for its owner alone. Its bytes are safe when this returns, its name after {@link #sync}. */
+    /**
+     * Creates a file that only its owner can access. Its contents are durable on return, and its name after
+     * {@link #sync}.
+     */
     public static void create(Path file, byte[] bytes) throws IOException {
         try (FileChannel channel =
                 DiskFolder.openOwners(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
@@ -49,7 +52,7 @@ public final class SharedFiles {
         boolean unused = DiskFolder.sync(folder);
     }
 
-    /** The bytes of a file; null if there is none. */
+    /** Returns the contents of a file, or null if it does not exist. */
     public static byte @Nullable [] read(Path file) throws IOException {
         try {
             return Files.readAllBytes(file);
@@ -58,7 +61,7 @@ public final class SharedFiles {
         }
     }
 
-    /** The names in a folder; none if it is not there. */
+    /** Returns the names in a folder; empty if the folder does not exist. */
     public static List<String> list(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.map(each -> each.getFileName().toString()).toList();
@@ -67,13 +70,13 @@ public final class SharedFiles {
         }
     }
 
-    /** What went wrong and what can be done about it, as the end of a sentence. */
+    /** Returns a failure and its remedy, without a final full stop. */
     public static String explain(Throwable failure) {
         boolean isOurs = failure instanceof StoreException || failure instanceof IllegalArgumentException;
         return isOurs ? String.valueOf(failure.getMessage()).replaceFirst("\\.$", "") : Advice.on(failure);
     }
 
-    /** Which process on which machine this is, in words. */
+    /** Returns a description of this process and its machine. */
     public static String thisProcess() {
         return FolderHolder.ofThisProcess(null).process();
     }

@@ -5,24 +5,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place where each object has a store of its own, so that several processes use it together: an object belongs to one of them at a time. Safe for use
- * by several threads.
+ * A store that several processes use together. Each object has its own {@link Store}, and belongs to one process at a
+ * time. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public interface SharedStore extends AutoCloseable {
     /**
-     * What an object is known by.
+     * The identity of an object.
      *
-     * @param name of its class
-     * @param key null if it is the only one
+     * @param name the stored name of its class
+     * @param key null for a singleton
      */
     record Member(String name, @Nullable String key) {}
 
     /**
-     * Opens the store of an object, or begins one. It belongs to this process until it is closed, or the process has ended.
+     * Opens or creates the store of an object. This process owns the object until it closes that store, or exits.
      *
-     * @param formerNames that the class had; what is there under one of them goes on under the new name
+     * @param formerNames the former names of the class; data stored under one of them moves to the new name
      * @throws StoreLockedException if the object belongs to another process, which the message names
      * @throws StoreException if it cannot be opened
      */
@@ -102,21 +102,21 @@ public interface SharedStore extends AutoCloseable {
     default void beginClosing() {}
 
     /**
-     * The objects that there is anything of.
+     * Returns the objects that have any stored data.
      *
      * @throws StoreException if they cannot be listed
      */
     List<Member> objects();
 
     /**
-     * Deletes all that there is of an object, whose store is not open here; does nothing if there is nothing.
+     * Deletes all data of an object whose store is not open in this process. Does nothing if there is none.
      *
      * @throws StoreLockedException if the object belongs to another process
      * @throws StoreException if it cannot be deleted
      */
     void delete(Member object);
 
-    /** Lets go of the place, when the stores of its objects are closed. */
+    /** Closes the shared store. The stores of its objects must already be closed. */
     @Override
     void close();
 }

@@ -18,7 +18,7 @@ public record Snapshot(long number, long position, Instant created, long bytes) 
         return file(number);
     }
 
-    /** The name of the file of the one with a number. */
+    /** Returns the file name of the snapshot with a number. */
     public static String file(long number) {
         return Segments.name(number, SUFFIX);
     }

@@ -7,14 +7,15 @@ import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the records of one snapshot, block by block, to its file. While a block is filled, another thread writes the one before, and the disk makes safe
- * what was written earlier: nobody has to wait for all of that at the end, nor do those who append to the log meanwhile.
+ * Writes the records of one snapshot to its file, in blocks. While one block is filled, another thread writes the
+ * previous one, and earlier blocks are fsynced. That avoids one long fsync at the end, which would also delay appends
+ * to the journal.
  */
 final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
-    /** With the record that fills it, a block mostly fits in a buffer of 1 MiB. */
+    /** A block, plus the record that fills it, usually fits in a buffer of 1 MiB. */
     private static final int BLOCK = 3 << 18;
 
-    /** With so many bytes, a force takes far longer than what each one costs. */
+    /** The number of bytes between fsyncs, large enough to amortize the fixed cost of each. */
     private static final int FORCED = 8 << 20;
 
     private final DataFile file;
@@ -23,13 +24,13 @@ final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
     private Batch filling;
     private Batch other;
 
-    /** Where the next block begins. */
+    /** The offset of the next block. */
     private long end = FileHeader.BYTES;
 
-    /** The end of what is safe, or about to be. */
+    /** The end of the bytes whose fsync has been started. */
     private long forced = end;
 
-    /** What was begun last; null if that has ended. */
+    /** The running write; null if there is none. */
     private @Nullable FutureTask<Boolean> writing;
 
     private @Nullable FutureTask<Boolean> forcing;
@@ -54,7 +55,7 @@ final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
         return number;
     }
 
-    /** Adds a record whose data has a form already; where it begins in the file. */
+    /** Adds a record whose data is already encoded, and returns its offset in the file. */
     long add(int type, int form, ByteBuffer data) {
         long at = end + filling.bytes();
         long unused = filling.add(type, form, buffer -> buffer.put(data.duplicate()));
@@ -114,7 +115,7 @@ final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
         await(begun);
     }
 
-    /** If it has failed, nobody knows what is safe of what was written before. */
+    /** Waits for the running fsync. If that fails, the durability of all earlier writes is unknown. */
     private void awaitForce() {
         FutureTask<Boolean> begun = forcing;
         forcing = null;
@@ -129,7 +130,10 @@ final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
         }
     }
 
-    /** Adds the mark without which a snapshot is not whole, and returns the size of the file. All is written then, but not safe. */
+    /**
+     * Appends the end marker that makes a snapshot complete, and returns the size of the file. The caller must fsync
+     * it.
+     */
     long end() {
         filling.add(Frame.CLOSED, buffer -> {});
         awaitWrite();
@@ -145,7 +149,7 @@ final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
         return end + length;
     }
 
-    /** Nothing is done to the file any more when it returns. */
+    /** Waits until no operation on the file is running. */
     @Override
     public void close() {
         try {

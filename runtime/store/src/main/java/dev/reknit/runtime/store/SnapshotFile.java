@@ -7,9 +7,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import org.jspecify.annotations.Nullable;
 
-/** One snapshot on the disk: how it comes there, and how it is read and checked. */
+/** Writes, reads and checks the file of one snapshot. */
 final class SnapshotFile {
-    /** What a snapshot is called until all of it is safe. */
+    /** The temporary name of a snapshot until it is durable. */
     static final String UNBORN = "snapshot.tmp";
 
     /** Usually enough for the first record. */
@@ -17,7 +17,7 @@ final class SnapshotFile {
 
     private SnapshotFile() {}
 
-    /** It has its name only when its bytes are safe, and is promised only when its name is. */
+    /** Writes a snapshot. The file is fsynced before it is renamed, and the folder before this method returns. */
     static Snapshot write(Folder folder, long number, long position, SnapshotForm form, SnapshotWriter writer)
             throws IOException {
         FileHeader header = form.secrets().header(FileHeader.Kind.SNAPSHOT, number, position);
@@ -56,7 +56,7 @@ final class SnapshotFile {
         }
     }
 
-    /** An earlier one may have been left, if it could not be deleted. */
+    /** Creates the temporary file, and replaces one that an earlier failure left behind. */
     private static DataFile create(Folder folder) throws IOException {
         try {
             return folder.create(UNBORN);
@@ -66,7 +66,7 @@ final class SnapshotFile {
         }
     }
 
-    /** Gives back the room that it took; the lack of it may be why it failed. */
+    /** Deletes the temporary file after a failure, since the disk may be full. */
     private static void discard(Folder folder) {
         try {
             deleteUnborn(folder);
@@ -100,7 +100,7 @@ final class SnapshotFile {
     /**
      * Reads a snapshot from its beginning.
      *
-     * @return what it is, or what is wrong with it as far as it was read; some records may have been read by then
+     * @return its description, or the first flaw found; the reader may already have received some records
      */
     static Read read(Folder folder, long number, Extent extent, Reading reading) throws IOException {
         return read(folder, FileHeader.Kind.SNAPSHOT, number, extent, reading);
@@ -149,10 +149,10 @@ final class SnapshotFile {
     }
 
     /**
-     * What was read.
+     * The result of reading a snapshot.
      *
      * @param snapshot null if the header is not valid
-     * @param flaw null if it is whole
+     * @param flaw null if the snapshot is intact
      */
     record Read(@Nullable Snapshot snapshot, @Nullable Flaw flaw) {}
 }

@@ -1,12 +1,12 @@
 package dev.reknit.runtime.store;
 
 /**
- * What becomes of the records of a snapshot on their way to the disk.
+ * How the records of a snapshot are encoded.
  *
- * @param secrets what they are encrypted with
- * @param compression whether they are compressed, where that makes them smaller
+ * @param secrets the encryption keys
+ * @param compression whether records are compressed if that makes them smaller
  */
 record SnapshotForm(StoreEncryption secrets, boolean compression) {
-    /** They stand there as they are. */
+    /** Neither encrypted nor compressed. */
     static final SnapshotForm PLAIN = new SnapshotForm(StoreEncryption.NONE, false);
 }

@@ -6,8 +6,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The buffers of the last snapshot, for the next one. Memory outside of the heap is given back only by the collector, so without these each snapshot
- * would leave up to 4 MiB behind. Safe for use by several threads.
+ * Keeps the buffers of the last snapshot for the next one. Direct memory is freed only by the garbage collector, so
+ * each snapshot would otherwise leave up to 4 MiB behind. Thread-safe.
  */
 final class SpareBuffers {
     private static final int MOST_BYTES = 2 << 20;
@@ -15,12 +15,12 @@ final class SpareBuffers {
 
     private SpareBuffers() {}
 
-    /** One with any content; null if there is none. */
+    /** Returns a buffer with arbitrary contents, or null if there is none. */
     static @Nullable ByteBuffer take() {
         return SPARE.poll();
     }
 
-    /** Takes one that nobody uses any more. */
+    /** Offers a buffer that is no longer used. */
     static void give(ByteBuffer buffer) {
         boolean unused = buffer.capacity() <= MOST_BYTES && SPARE.offer(buffer);
     }

@@ -5,12 +5,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of a remote log that have their final bytes and place in the current segment, but are not durable yet.
- * The log's writer and the transactions of callers all write them as a {@link LogTail}; the first commit counts. Nobody
- * waits for anybody's I/O, so a slow transaction does not hold up the log.
+ * The records of a remote journal that have their final bytes and offset in the current segment, but are not durable
+ * yet. The journal's writer and the transactions of callers all write them as a {@link LogTail}; the first commit
+ * counts. No thread waits for another's I/O, so a slow transaction does not hold up the journal.
  *
- * <p>Only the batch that directly follows can be staged. So while the writer has taken a batch and writes it the
- * ordinary way, as it does to begin a segment, callers leave the segment alone. Thread-safe.
+ * <p>Only the batch that directly follows can be staged. While the writer writes a batch without staging it, as it does
+ * to begin a segment, callers therefore leave the segment alone. Thread-safe.
  */
 final class StagedRecords {
     /** Bounds what concurrent transactions write twice. */

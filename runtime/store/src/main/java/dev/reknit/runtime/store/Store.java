@@ -73,7 +73,7 @@ public interface Store extends AutoCloseable {
     /** Returns the position up to which all records are durable; 0 if there is none. */
     long durable();
 
-    /** The first position that can be read, if there is a record. */
+    /** Returns the first position that can be read, if there is a record. */
     long first();
 
     /** Returns the maximum size of a record's data, in bytes. */
@@ -156,7 +156,7 @@ public interface Store extends AutoCloseable {
         return List.of();
     }
 
-    /** Its files, for a backup, which reads them while the store is in use; null if it has none. */
+    /** Returns the store's files, which a backup reads while the store is in use; null if it has none. */
     default @Nullable Folder files() {
         return null;
     }

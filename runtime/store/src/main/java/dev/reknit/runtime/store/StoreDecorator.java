@@ -3,7 +3,7 @@ package dev.reknit.runtime.store;
 import dev.reknit.runtime.Environment;
 
 /**
- * Adds to stores of any type what is configured for them. Has a public constructor without parameters.
+ * Adds a configured feature to stores of any type. Needs a public no-argument constructor.
  *
  * @hidden Internal; not part of the API.
  */
@@ -16,25 +16,25 @@ public interface StoreDecorator {
     default void validate(StoreSettings settings) {}
 
     /**
-     * Fills the place of a configured store, after {@link #validate} and before the store is opened.
+     * Populates the location of a configured store, after {@link #validate} and before the store is opened.
      *
      * @throws StoreException if the store must not be opened
      */
     default void prepare(StoreSettings settings, Environment environment) {}
 
     /**
-     * Takes up a store that was opened, before anything is written to it.
+     * Wraps a newly opened store, before anything is written to it.
      *
-     * @return the store itself if nothing is configured; otherwise one that closes it with itself
+     * @return the store itself if nothing is configured; otherwise a wrapper that also closes it
      * @throws IllegalArgumentException if a setting is not allowed
      * @throws StoreException if the store must not be used
      */
     Store decorate(Store store, StoreSettings settings, Environment environment);
 
     /**
-     * Is told of a store of several processes, which cannot be decorated.
+     * Called for a shared or replicated store, which cannot be decorated.
      *
-     * @throws IllegalArgumentException if something is configured for it all the same
+     * @throws IllegalArgumentException if this feature is configured for it
      */
     void passOver(StoreSettings settings);
 }

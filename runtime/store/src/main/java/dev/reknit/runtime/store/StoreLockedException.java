@@ -36,7 +36,7 @@ public final class StoreLockedException extends StoreException {
         this.holder = holder;
     }
 
-    /** The same, with the stack of the thread that asked for the store. */
+    /** Copies an exception from an I/O thread, to give it the stack of the thread that requested the store. */
     StoreLockedException(StoreLockedException there) {
         super(String.valueOf(there.getMessage()), there);
         this.holder = there.holder;

@@ -29,7 +29,7 @@ public final class StoreSettings {
     private final @Nullable ClassLoader loader;
     private final Map<String, Setting> settings;
 
-    /** Reads the words behind {@code reknit.store.<name>.} and a part, which is empty or ends with a dot. */
+    /** Reads the properties under {@code reknit.store.<name>.<part>}. The part is empty, or ends with a dot. */
     StoreSettings(
             String name, String part, Set<String> words, @Nullable ClassLoader loader, Configuration configuration) {
         this.configuration = configuration;
@@ -58,12 +58,15 @@ public final class StoreSettings {
         return loader;
     }
 
-    /** The name of the store. */
+    /** Returns the name of the store. */
     public String name() {
         return name;
     }
 
-    /** All services of a type that the runtime's class loader finds, then those of the class that asked for the store. */
+    /**
+     * Returns the services of a type: first those of the runtime's class loader, then those of the class that requested
+     * the store.
+     */
     public <S> List<S> service(Class<S> type) {
         return Parts.of(type, loader);
     }

@@ -6,12 +6,14 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads that wait for records to be safe. Each parks by itself, so that waking many makes none of them wait for a lock. A waiter
- * is put on the stack before the thread looks whether its record is safe, and records are made safe before the stack is looked at;
- * both are volatile, so one of the two sees the other.
+ * The threads that wait for records to become durable. Each parks individually, so that waking many of them causes no
+ * lock contention.
+ *
+ * <p>No wake-up is lost: a waiter pushes itself on the stack before it reads the durable position, and the writer
+ * advances that position before it reads the stack. Both are volatile, so at least one side sees the other.
  */
 final class Waiters {
-    /** How often a thread that was woken ahead looks before it parks again: for some 10 µs. */
+    /** How often a thread that was woken early spins before it parks again: about 10 µs. */
     private static final int LOOKS = Runtime.getRuntime().availableProcessors() == 1 ? 0 : 300;
 
     private final AtomicReference<@Nullable Waiter> newest = new AtomicReference<>();
@@ -40,10 +42,10 @@ final class Waiters {
     }
 
     /**
-     * Waits until a record is safe, none will be, or an outage is reported.
-     * An interrupt does not end it; it is kept for the caller.
+     * Waits until a record is durable, the journal has ended, or an outage is reported. Uninterruptible; the interrupt
+     * status is preserved.
      *
-     * @return whether it is safe
+     * @return whether the record is durable
      */
     boolean await(long sequence) {
         if (safe < sequence && !ended && !outage.getAsBoolean()) {
@@ -69,7 +71,10 @@ final class Waiters {
         } while (!newest.compareAndSet(waiter.older, waiter));
     }
 
-    /** Records are about to be safe. A thread takes longer to wake than that, so one that waits alone is woken ahead. */
+    /**
+     * Announces that records are about to become durable. Waking takes longer than the remaining work, so a sole waiter
+     * is woken early.
+     */
     void soonUpTo(long sequence) {
         Waiter waiter = newest.get();
         if (LOOKS > 0 && waiter != null && waiter.older == null && waiter.sequence <= sequence) {
@@ -78,13 +83,13 @@ final class Waiters {
         }
     }
 
-    /** Wakes those whose record is safe now. */
+    /** Advances the durable position, and wakes the waiters up to it. */
     void safeUpTo(long sequence) {
         safe = sequence;
         wake();
     }
 
-    /** Wakes all; no further record will be safe. */
+    /** Wakes all waiters. No further record will become durable. */
     void end() {
         ended = true;
         wake();
