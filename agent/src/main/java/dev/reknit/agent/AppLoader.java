@@ -57,7 +57,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     private Weaver makeWeaver() {
         ClassLoader from = loader.get();
         RuleBook book = from == null ? RuleBook.EMPTY : rules.of(from);
-        Weaver plain = all.everTracks() ? Weaver.standard().with(ownership) : Weaver.standard();
+        Weaver plain = all.everTracks() ? all.plainWeaver().with(ownership) : all.plainWeaver();
         if (book == null) {
             return plain;
         }

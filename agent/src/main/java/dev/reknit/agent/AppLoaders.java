@@ -1,6 +1,7 @@
 package dev.reknit.agent;
 
 import dev.reknit.runtime.encoding.LaterClasses;
+import dev.reknit.weaver.Weaver;
 import java.security.ProtectionDomain;
 import java.util.HashSet;
 import java.util.Map;
@@ -29,6 +30,11 @@ final class AppLoaders implements LaterClasses.Judge {
     /** Whether a class may be tracked. */
     boolean mayTrack(String name) {
         return tracking && options.covers(name);
+    }
+
+    /** Returns the weaver without rules and tracking. Only the report shows hints, so without one it skips them. */
+    Weaver plainWeaver() {
+        return options.report() == null ? Weaver.standard().withoutHints() : Weaver.standard();
     }
 
     /** Whether any class is ever tracked. */

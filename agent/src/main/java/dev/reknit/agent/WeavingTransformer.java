@@ -3,6 +3,7 @@ package dev.reknit.agent;
 import dev.reknit.weaver.LoaderRewriter;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.model.RawClassFile;
 import java.lang.instrument.ClassFileTransformer;
 import java.security.ProtectionDomain;
 import java.util.function.Predicate;
@@ -79,11 +80,12 @@ final class WeavingTransformer implements ClassFileTransformer {
             if (!options.scan().isEmpty()) {
                 from.scanBefore(name, new FolderScan(options));
             }
-            if (options.covers(name) && concerns(from, name, classFile, known.parents(loader, domain), domain)) {
+            RawClassFile raw = new RawClassFile(classFile);
+            if (options.covers(name) && concerns(from, name, raw, known.parents(loader, domain), domain)) {
                 woven = weave(module, loader, name, loaded != null, classFile);
             }
             byte[] present = woven == null ? classFile : woven;
-            byte[] asking = LoaderRewriter.mayConcern(present) ? loaders.rewrite(present, from.index()) : null;
+            byte[] asking = raw.mayHaveLoadClass() ? loaders.rewrite(present, from.index()) : null;
             return asking == null ? woven : asking;
         } catch (Throwable failure) {
             refuse(loader, name, failure);
@@ -94,11 +96,15 @@ final class WeavingTransformer implements ClassFileTransformer {
     private static boolean concerns(
             AppLoader from,
             String name,
-            byte[] classFile,
+            RawClassFile raw,
             Predicate<String> parents,
             @Nullable ProtectionDomain domain) {
         Weaver weaver = from.weaver();
-        return weaver.mayConcern(classFile, parents, from.near(domain)) || !weaver.letPass(name);
+        if (weaver.mayConcern(raw, parents, from.near(domain))) {
+            return true;
+        }
+        from.index().recordUnannotated(name);
+        return !weaver.letPass(name);
     }
 
     private byte @Nullable [] weavePlatform(@Nullable Module module, String name, boolean loaded, byte[] classFile) {

@@ -50,7 +50,7 @@ public final class LoaderRewriter {
 
     /** Whether a class file may need rewriting. A fast test without false negatives. */
     public static boolean mayConcern(byte[] classFile) {
-        return new RawClassFile(classFile).hasTextBeginning("loadClass");
+        return new RawClassFile(classFile).mayHaveLoadClass();
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.reknit.weaver.select.PolicyAnnotation;
 import dev.reknit.weaver.select.Rules;
 import dev.reknit.weaver.track.TrackedNest;
 import dev.reknit.weaver.track.TrackingDecisions;
+import java.util.ArrayList;
 import java.util.List;
 import net.bytebuddy.jar.asm.Opcodes;
 
@@ -16,10 +17,14 @@ record NestPlans(Weaver weaver, Rules rules, ClassIndex index) implements Tracki
     public List<MethodModel> checkpointed(ClassModel type, byte[] classFile) {
         Rules.ForClass said =
                 rules.mayConcern(classFile, index::read) ? rules.of(type, classFile) : Rules.ForClass.NOTHING;
-        return type.methods().stream()
-                .filter(each -> (each.access() & (Opcodes.ACC_ABSTRACT | Opcodes.ACC_NATIVE)) == 0)
-                .filter(each -> isAnnotated(each) || isRuled(said, each))
-                .toList();
+        List<MethodModel> found = new ArrayList<>();
+        for (MethodModel each : type.methods()) {
+            boolean hasBody = (each.access() & (Opcodes.ACC_ABSTRACT | Opcodes.ACC_NATIVE)) == 0;
+            if (hasBody && (isAnnotated(each) || isRuled(said, each))) {
+                found.add(each);
+            }
+        }
+        return found;
     }
 
     @Override
@@ -35,11 +40,15 @@ record NestPlans(Weaver weaver, Rules rules, ClassIndex index) implements Tracki
     }
 
     private static boolean isRuled(Rules.ForClass said, MethodModel method) {
-        return said.of(method).stream()
-                .map(each -> each.annotation().descriptor())
-                .anyMatch(each -> each.equals(PolicyAnnotation.CHECKPOINTED.descriptor())
-                        || each.equals(PolicyAnnotation.JOURNALED.descriptor())
-                        || each.equals(PolicyAnnotation.ATOMIC.descriptor()));
+        for (Rules.Added each : said.of(method)) {
+            String descriptor = each.annotation().descriptor();
+            if (descriptor.equals(PolicyAnnotation.CHECKPOINTED.descriptor())
+                    || descriptor.equals(PolicyAnnotation.JOURNALED.descriptor())
+                    || descriptor.equals(PolicyAnnotation.ATOMIC.descriptor())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

@@ -16,7 +16,10 @@ import java.util.function.Predicate;
 public record Prefilter(boolean mentionsReknit, Set<String> kin) {
     /** Scans a class file. Bytes that are not a class file do not concern the weaver. */
     public static Prefilter of(byte[] classFile) {
-        RawClassFile raw = new RawClassFile(classFile);
+        return of(new RawClassFile(classFile));
+    }
+
+    static Prefilter of(RawClassFile raw) {
         boolean mentionsReknit = raw.scan(Marks.PACKAGE);
         return new Prefilter(mentionsReknit, mentionsReknit ? Set.of() : raw.kin());
     }

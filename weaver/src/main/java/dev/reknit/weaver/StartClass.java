@@ -20,13 +20,13 @@ final class StartClass {
      *
      * @param near finds class files
      */
-    static boolean mayConcern(byte[] classFile, ClassIndex.ClassFiles near) {
-        RawClassFile raw = new RawClassFile(classFile);
-        if (!raw.hasTextBeginning("main") || !raw.hasTextBeginning(NESTED)) {
+    static boolean mayConcern(RawClassFile raw, ClassIndex.ClassFiles near) {
+
+        if (!raw.mayHaveMain() || !raw.hasTextBeginning(NESTED)) {
             return false;
         }
         try {
-            var type = ClassModelReader.whole(classFile);
+            var type = ClassModelReader.whole(raw.bytes());
             if (type.methods().stream().noneMatch(each -> each.name().equals("main"))) {
                 return false;
             }

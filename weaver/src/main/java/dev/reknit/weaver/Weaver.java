@@ -39,13 +39,15 @@ import org.jspecify.annotations.Nullable;
  * {@link ClassRewriter} change the bytecode. Finally, a {@link ClassReport} describes the result.
  */
 public final class Weaver {
-    private static final Weaver STANDARD = new Weaver(Rules.NONE, Configured.NONE, null);
+    private static final Weaver STANDARD = new Weaver(Rules.NONE, Configured.NONE, null, true);
 
     private final Rules rules;
     private final Configured configured;
     private final @Nullable TrackingDecisions ownership;
+    private final boolean hints;
 
-    private Weaver(Rules rules, Configured configured, @Nullable TrackingDecisions ownership) {
+    private Weaver(Rules rules, Configured configured, @Nullable TrackingDecisions ownership, boolean hints) {
+        this.hints = hints;
         this.rules = rules;
         this.configured = configured;
         this.ownership = ownership;
@@ -58,12 +60,12 @@ public final class Weaver {
 
     /** Returns a copy of this weaver with different rules. */
     public Weaver with(Rules other) {
-        return new Weaver(other, configured, ownership);
+        return new Weaver(other, configured, ownership, hints);
     }
 
     /** Returns a copy that also validates the classes' configuration. Configuration does not affect the woven code. */
     public Weaver with(Configured configured) {
-        return new Weaver(rules, configured, ownership);
+        return new Weaver(rules, configured, ownership, hints);
     }
 
     /**
@@ -71,7 +73,15 @@ public final class Weaver {
      * does not weave to {@link #letPass}.
      */
     public Weaver with(TrackingDecisions ownership) {
-        return new Weaver(rules, configured, ownership);
+        return new Weaver(rules, configured, ownership, hints);
+    }
+
+    /**
+     * Returns a copy that skips the costly warnings about call policies, for a caller that would not show them. Errors,
+     * warnings about state, and the woven code are the same.
+     */
+    public Weaver withoutHints() {
+        return new Weaver(rules, configured, ownership, false);
     }
 
     /**
@@ -91,10 +101,15 @@ public final class Weaver {
      * @param near returns a class file, or null if it does not have it
      */
     public boolean mayConcern(byte[] classFile, Predicate<String> passesOn, ClassIndex.ClassFiles near) {
-        return Prefilter.of(classFile).mayHaveAnnotations(passesOn)
+        return mayConcern(new RawClassFile(classFile), passesOn, near);
+    }
+
+    /** The same, for a caller that has further questions about the class file. */
+    public boolean mayConcern(RawClassFile raw, Predicate<String> passesOn, ClassIndex.ClassFiles near) {
+        byte[] classFile = raw.bytes();
+        return Prefilter.of(raw).mayHaveAnnotations(passesOn)
                 || rules.mayConcern(classFile, near)
-                || (ownership != null
-                        && (ownership.mayConcern(classFile, near) || StartClass.mayConcern(classFile, near)));
+                || (ownership != null && (ownership.mayConcern(classFile, near) || StartClass.mayConcern(raw, near)));
     }
 
     /**
@@ -258,6 +273,7 @@ public final class Weaver {
     public ClassPlan plan(ClassModel type, byte[] classFile, ClassIndex index) {
         Rules.ForClass said = type.isWoven() ? Rules.ForClass.NOTHING : rules.of(type, classFile);
         return LeftToAspectJ.unless(
-                classFile, FrontFields.checked(Selection.select(type, index, said, configured), classFile, index));
+                classFile,
+                FrontFields.checked(Selection.select(type, index, said, configured, hints), classFile, index));
     }
 }

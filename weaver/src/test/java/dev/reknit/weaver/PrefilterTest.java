@@ -3,8 +3,10 @@ package dev.reknit.weaver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.Heirs;
+import dev.reknit.weaver.model.RawClassFile;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import net.bytebuddy.jar.asm.AnnotationVisitor;
@@ -16,6 +18,21 @@ import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
 
 class PrefilterTest {
+    @Test
+    void scan_answersTheQuestionsAboutLoadersAndMainClasses() throws IOException {
+        for (Class<?> each : List.of(ClassLoader.class, Runnable.class, Launcher.class)) {
+            RawClassFile scanned = new RawClassFile(RefusalsTest.classFile(each));
+            assertThat(scanned.scan("absent")).isFalse();
+
+            assertThat(scanned.mayHaveLoadClass()).isEqualTo(each == ClassLoader.class);
+            assertThat(scanned.mayHaveMain()).isEqualTo(each == Launcher.class);
+        }
+    }
+
+    static final class Launcher {
+        public static void main(String[] arguments) {}
+    }
+
     @Test
     void classWithAnnotatedMember_isLetThrough() throws IOException {
         assertThat(Prefilter.of(RefusalsTest.classFile(RefusalsTest.Loaded.class))

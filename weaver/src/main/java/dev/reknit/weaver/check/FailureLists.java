@@ -71,8 +71,10 @@ final class FailureLists {
 
     /** Reports types that are in both lists, that have no effect, or that look like a wrong import. */
     void checkContradictions() {
-        Namesakes.warn(at, problems, on);
-        Namesakes.warn(at, problems, except);
+        if (problems.wantsHints()) {
+            Namesakes.warn(at, problems, on);
+            Namesakes.warn(at, problems, except);
+        }
         if (!values().isWritten(except)) {
             return;
         }
@@ -112,7 +114,7 @@ final class FailureLists {
 
     /** Warns if the method has a timeout but neither list covers its exception, so that a hang is not a failure. */
     void checkTimeouts() {
-        if (at.hasPolicy(TIMEOUT) && values().isWritten(on) && !covers(on) && !covers(except)) {
+        if (values().isWritten(on) && at.hasPolicy(TIMEOUT) && !covers(on) && !covers(except)) {
             problems.warning(
                     at.declaration(),
                     on,
@@ -153,7 +155,8 @@ final class FailureLists {
      */
     void checkOccurrence(Collection<MethodModel> run) {
         MethodModel method = at.guarded();
-        if (!at.isOwn()
+        if (!problems.wantsHints()
+                || !at.isOwn()
                 || method.isAsynchronous()
                 || !declaresWhatItThrows(at.type())
                 || at.declares("Ldev/reknit/Classify;", "causes", true)) {

@@ -10,6 +10,25 @@ import org.jspecify.annotations.Nullable;
 /** Collects all problems, in order and without duplicates. */
 public final class Problems {
     private final Set<Problem> all = new LinkedHashSet<>();
+    private final boolean hints;
+
+    /** Creates a collection that wants every problem. */
+    public Problems() {
+        this(true);
+    }
+
+    /** Creates a collection; see {@link #wantsHints}. */
+    public Problems(boolean hints) {
+        this.hints = hints;
+    }
+
+    /**
+     * Returns whether anybody reads the hints: the warnings about call policies that only builds and the weave report
+     * show. If not, a check may skip the search for them, but never that for errors.
+     */
+    boolean wantsHints() {
+        return hints;
+    }
 
     /** Adds an error about an attribute's value, given in its class file representation. */
     public void error(Subject at, String attribute, @Nullable Object found, @Nullable String allowed, String message) {

@@ -31,6 +31,9 @@ final class RetryCheck implements Check {
         failures.checkTimeouts();
         failures.checkOccurrence(List.of(subject.guarded()));
         ResultTest.check(subject, problems, "on");
+        if (!problems.wantsHints()) {
+            return;
+        }
         if (retry.number("maxRetries") == 0) {
             warnOfNoRetry(subject.declaration(), problems);
         } else {

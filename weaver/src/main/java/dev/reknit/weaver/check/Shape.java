@@ -26,7 +26,7 @@ final class Shape {
         boolean fits = true;
         for (Method each : annotation.type().getDeclaredMethods()) {
             Object value = annotation.written().values().get(each.getName());
-            if (value == null && each.getDefaultValue() == null) {
+            if (value == null && !annotation.hasDefault(each.getName())) {
                 fits = false;
                 problems.error(subject, prefix + each.getName(), null, null, "is missing" + CURE);
             } else if (value != null && !AttributeTypes.fits(each.getReturnType(), value)) {

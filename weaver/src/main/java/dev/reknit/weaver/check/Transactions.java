@@ -71,6 +71,9 @@ final class Transactions {
 
     /** Warns of a policy that repeats a call within the transaction of the failed attempt. */
     static void warnOfOneForAll(Subject subject, Problems problems) {
+        if (!problems.wantsHints()) {
+            return;
+        }
         aroundAllAttempts(subject)
                 .ifPresent(transactional -> problems.warning(
                         subject,

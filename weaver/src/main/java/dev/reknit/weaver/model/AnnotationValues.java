@@ -4,6 +4,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,25 @@ import org.jspecify.annotations.Nullable;
  * @param written the annotation as recorded in the class file
  */
 public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel written) {
+
+    /** The attributes of each annotation by name. Reflection would parse a default again for each request. */
+    private static final ClassValue<Map<String, Attribute>> ATTRIBUTES = new ClassValue<>() {
+        @Override
+        protected Map<String, Attribute> computeValue(Class<?> annotation) {
+            Map<String, Attribute> attributes = new HashMap<>();
+            for (Method each : annotation.getDeclaredMethods()) {
+                Object value = each.getDefaultValue();
+                Object modelled = value == null ? null : modelled(value);
+                attributes.put(
+                        each.getName(),
+                        new Attribute(
+                                each.getReturnType(), modelled instanceof List<?> list ? List.copyOf(list) : modelled));
+            }
+            return attributes;
+        }
+    };
+
+    private record Attribute(Class<?> type, @Nullable Object byDefault) {}
 
     /** The simple name of the annotation. */
     public String name() {
@@ -42,12 +62,14 @@ public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel
 
     /** Whether a value equals the default, even if it was written explicitly. */
     public boolean isDefault(String attribute) {
-        try {
-            Object declared = type.getMethod(attribute).getDefaultValue();
-            return declared != null && modelled(declared).equals(value(attribute));
-        } catch (NoSuchMethodException newer) {
-            return false;
-        }
+        Attribute declared = ATTRIBUTES.get(type).get(attribute);
+        return declared != null && declared.byDefault != null && declared.byDefault.equals(value(attribute));
+    }
+
+    /** Whether an attribute of the annotation has a default. */
+    public boolean hasDefault(String attribute) {
+        Attribute declared = ATTRIBUTES.get(type).get(attribute);
+        return declared != null && declared.byDefault != null;
     }
 
     /** A whole number. */
@@ -105,22 +127,18 @@ public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel
      */
     public Object value(String attribute) {
         Object own = written.values().get(attribute);
-        try {
-            Method declared = type.getMethod(attribute);
-            Object value = declared.getDefaultValue();
-            if (own != null && (value == null || AttributeTypes.fits(declared.getReturnType(), own))) {
-                return own;
-            }
-            if (value == null) {
-                throw new IllegalArgumentException(name() + "." + attribute + " has no default and was not written");
-            }
-            return modelled(value);
-        } catch (NoSuchMethodException unknown) {
-            if (own != null) {
-                return own;
-            }
-            throw new IllegalArgumentException(name() + " has no attribute " + attribute, unknown);
+        Attribute declared = ATTRIBUTES.get(type).get(attribute);
+        Object byDefault = declared == null ? null : declared.byDefault;
+        if (own != null && (declared == null || byDefault == null || AttributeTypes.fits(declared.type, own))) {
+            return own;
         }
+        if (declared == null) {
+            throw new IllegalArgumentException(name() + " has no attribute " + attribute);
+        }
+        if (byDefault == null) {
+            throw new IllegalArgumentException(name() + "." + attribute + " has no default and was not written");
+        }
+        return byDefault;
     }
 
     /** Converts a reflective annotation value to the form that {@link AnnotationModel#values()} uses. */

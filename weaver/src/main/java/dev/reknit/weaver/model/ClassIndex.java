@@ -192,6 +192,11 @@ public final class ClassIndex {
         return false;
     }
 
+    /** Records that a class has no annotations to pass on, so that its class file is not read for its subclasses. */
+    public void recordUnannotated(String name) {
+        passOn.putIfAbsent(name, false);
+    }
+
     private @Nullable RawClassFile raw(String name, ClassFiles first) {
         byte[] bytes = bytes(name, first);
         return bytes == null ? null : new RawClassFile(bytes);

@@ -104,7 +104,7 @@ public final class Declarations {
 
     /** Finds an annotation on the nearest overridden method that has it. */
     public Optional<Found> findOnOverridden(MethodModel method, String descriptor) {
-        if (method.isStatic() || method.has(Opcodes.ACC_PRIVATE)) {
+        if (above.isEmpty() || method.isStatic() || method.has(Opcodes.ACC_PRIVATE)) {
             return Optional.empty();
         }
         return above.stream()

@@ -2,6 +2,7 @@ package dev.reknit.weaver.model;
 
 import dev.reknit.weaver.model.MethodModel.Call;
 import dev.reknit.weaver.model.MethodModel.Effect;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import net.bytebuddy.jar.asm.Handle;
@@ -38,6 +39,11 @@ final class Effects extends MethodVisitor {
 
     private final List<Effect> into;
     private final String owner;
+
+    /** The methods of the class that are in {@link #into}, by name and descriptor. */
+    private final Set<String> ownCalls = new HashSet<>();
+
+    private boolean hasOther;
     private int created;
 
     Effects(List<Effect> into, String owner, MethodVisitor next) {
@@ -55,16 +61,18 @@ final class Effects extends MethodVisitor {
         super.visitTypeInsn(opcode, type);
     }
 
-    private void add(Effect effect) {
-        if (!into.contains(effect)) {
-            into.add(effect);
+    /** Adds the one effect that stands for all but the calls within the class. */
+    private void addOther() {
+        if (!hasOther) {
+            hasOther = true;
+            into.add(new Effect(null));
         }
     }
 
     @Override
     public void visitFieldInsn(int opcode, String of, String name, String descriptor) {
         if (opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC) {
-            add(new Effect(null));
+            addOther();
         }
         super.visitFieldInsn(opcode, of, name, descriptor);
     }
@@ -72,7 +80,7 @@ final class Effects extends MethodVisitor {
     @Override
     public void visitInsn(int opcode) {
         if (opcode >= Opcodes.IASTORE && opcode <= Opcodes.SASTORE) {
-            add(new Effect(null));
+            addOther();
         }
         super.visitInsn(opcode);
     }
@@ -82,9 +90,11 @@ final class Effects extends MethodVisitor {
         boolean ofCreated = name.equals("<init>") && created > 0;
         created -= ofCreated ? 1 : 0;
         if (of.equals(owner) && !ofCreated) {
-            add(new Effect(new Call(of, name, descriptor, null)));
-        } else if (!isHarmless(of, name, descriptor)) {
-            add(new Effect(null));
+            if (ownCalls.add(name + descriptor)) {
+                into.add(new Effect(new Call(of, name, descriptor, null)));
+            }
+        } else if (!hasOther && !isHarmless(of, name, descriptor)) {
+            addOther();
         }
         super.visitMethodInsn(opcode, of, name, descriptor, isInterface);
     }
@@ -92,7 +102,7 @@ final class Effects extends MethodVisitor {
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
         if (!bootstrap.getOwner().equals(CONCATENATION) || !takesValues(descriptor)) {
-            add(new Effect(null));
+            addOther();
         }
         super.visitInvokeDynamicInsn(name, descriptor, bootstrap, arguments);
     }

@@ -68,6 +68,9 @@ public final class RawClassFile {
     private static final String VISIBLE = "RuntimeVisibleAnnotations";
     private static final String INVISIBLE = "RuntimeInvisibleAnnotations";
 
+    private static final String MAIN = "main";
+    private static final String LOAD_CLASS = "loadClass";
+
     private final byte[] bytes;
     private final int entries;
     /** Where the pool ends, once it was scanned. */
@@ -81,6 +84,8 @@ public final class RawClassFile {
 
     private int invisible;
     private boolean hasDynamic;
+    private boolean hasMain;
+    private boolean hasLoadClass;
 
     /** Creates a view of the bytes. */
     public RawClassFile(byte[] bytes) {
@@ -88,7 +93,8 @@ public final class RawClassFile {
         this.entries = bytes.length < POOL ? 0 : unsignedShort(8);
     }
 
-    byte[] bytes() {
+    /** Returns the class file itself, not a copy. */
+    public byte[] bytes() {
         return bytes;
     }
 
@@ -112,6 +118,16 @@ public final class RawClassFile {
             entry += furtherEntries(tag);
         }
         return false;
+    }
+
+    /** Whether the class may have a method {@code main}. Costs nothing after a complete {@link #scan}. */
+    public boolean mayHaveMain() {
+        return positions != null ? hasMain : hasTextBeginning(MAIN);
+    }
+
+    /** Whether the class may have a method {@code loadClass}. Costs nothing after a complete {@link #scan}. */
+    public boolean mayHaveLoadClass() {
+        return positions != null ? hasLoadClass : hasTextBeginning(LOAD_CLASS);
     }
 
     /** Whether any UTF-8 entry starts with one of several prefixes. */
@@ -161,8 +177,8 @@ public final class RawClassFile {
     }
 
     /**
-     * Like {@link #hasTextBeginning(String)}, but also records the offsets that {@link #kin} needs, so that the pool is
-     * scanned only once. Returns false for a truncated file.
+     * Like {@link #hasTextBeginning(String)}, but also records the answers to the other questions, so that the pool
+     * is scanned only once. Returns false for a truncated file.
      */
     public boolean scan(String beginning) {
         int[] found = new int[entries];
@@ -179,6 +195,10 @@ public final class RawClassFile {
                     visible = entry;
                 } else if (length == INVISIBLE.length() && matches(at + 3, INVISIBLE)) {
                     invisible = entry;
+                } else if (length == MAIN.length()) {
+                    hasMain |= matches(at + 3, MAIN);
+                } else if (length == LOAD_CLASS.length()) {
+                    hasLoadClass |= matches(at + 3, LOAD_CLASS);
                 }
             }
             hasDynamic |= tag == DYNAMIC;

@@ -39,7 +39,11 @@ public final class Unrecorded extends MethodVisitor {
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        source(owner, name, descriptor).filter(each -> !into.contains(each)).ifPresent(into::add);
+        String found =
+                owner.startsWith("java/") ? source(owner, name, descriptor).orElse(null) : null;
+        if (found != null && !into.contains(found)) {
+            into.add(found);
+        }
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
     }
 }

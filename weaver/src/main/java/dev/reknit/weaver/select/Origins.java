@@ -24,10 +24,8 @@ final class Origins {
 
     /** Whether an annotation is on the method itself, directly or through a composed annotation. */
     boolean isOn(MethodModel method, PolicyAnnotation guard) {
-        return declarations
-                .find(method, guard.descriptor())
-                .filter(each -> each.on() == method)
-                .isPresent();
+        Declarations.Found found = declarations.find(method, guard.descriptor()).orElse(null);
+        return found != null && found.on() == method;
     }
 
     /**
@@ -43,10 +41,8 @@ final class Origins {
     /** As {@link #find}, also for an abstract method. */
     @Nullable
     Applied findDeclared(PolicyAnnotation guard, MethodModel method) {
-        return declarations
-                .find(method, guard.descriptor())
-                .map(each -> applied(guard, each, each.on() == method))
-                .orElse(null);
+        Declarations.Found found = declarations.find(method, guard.descriptor()).orElse(null);
+        return found == null ? null : applied(guard, found, found.on() == method);
     }
 
     /** Finds a qualifier, which a class also passes to its private and static methods; null if there is none. */
@@ -60,10 +56,9 @@ final class Origins {
     /** Returns the annotation of a method that this one overrides, or null. It does not apply to the override. */
     @Nullable
     Applied findOnOverridden(PolicyAnnotation guard, MethodModel method) {
-        return declarations
-                .findOnOverridden(method, guard.descriptor())
-                .map(each -> applied(guard, each, false))
-                .orElse(null);
+        Declarations.Found found =
+                declarations.findOnOverridden(method, guard.descriptor()).orElse(null);
+        return found == null ? null : applied(guard, found, false);
     }
 
     /** Returns the policies that a lambda gets from its functional interface. */

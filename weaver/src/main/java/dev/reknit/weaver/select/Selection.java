@@ -47,6 +47,7 @@ public final class Selection {
     private final ClassModel type;
     private final ClassIndex index;
     private final Rules.ForClass rules;
+    private final boolean hints;
     private final RuleMarks marks;
     private final Set<String> places = new TreeSet<>();
     private final Origins origins;
@@ -62,7 +63,8 @@ public final class Selection {
     /** The per-method policy that the class's {@code @Checkpointed} implies; null if there is none. */
     private @Nullable Applied checkpointed;
 
-    private Selection(ClassModel type, ClassIndex index, Rules.ForClass rules) {
+    private Selection(ClassModel type, ClassIndex index, Rules.ForClass rules, boolean hints) {
+        this.hints = hints;
         this.type = type;
         this.index = index;
         this.rules = rules;
@@ -76,9 +78,14 @@ public final class Selection {
         }
     }
 
-    /** Plans the weaving of a class, and validates its configuration. */
-    public static ClassPlan select(ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured) {
-        Selection selection = new Selection(type, index, rules);
+    /**
+     * Plans the weaving of a class, and validates its configuration.
+     *
+     * @param hints whether to search for {@linkplain Problems#wantsHints hints}
+     */
+    public static ClassPlan select(
+            ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured, boolean hints) {
+        Selection selection = new Selection(type, index, rules, hints);
         if (GeneratedClasses.isContainerMade(type.name(), (type.access() & GENERATED) != 0)) {
             selection.passOver();
         } else {
@@ -86,7 +93,9 @@ public final class Selection {
             selection.lookAtReplicas();
             selection.lookAtMembers();
             selection.lookAtLambdas();
-            selection.problems.addAll(Multiplied.warnings(type, selection.methods, index));
+            if (hints) {
+                selection.problems.addAll(Multiplied.warnings(type, selection.methods, index));
+            }
         }
         selection.problems.addAll(configured.check(selection.plan(), index));
         return selection.plan();
@@ -354,7 +363,9 @@ public final class Selection {
         for (Problem each : found.all()) {
             problems.add(outermost.rule() == null ? each : each.by(outermost.rule()));
         }
-        problems.addAll(Unreached.warnings(type, method, acting, index));
+        if (hints) {
+            problems.addAll(Unreached.warnings(type, method, acting, index));
+        }
         return new MethodPlan(
                 method, acting, DeferredWork.isGuarded(method, index), ReadOnceTypes.isAmongParameters(method, index));
     }
@@ -373,7 +384,7 @@ public final class Selection {
     }
 
     private boolean isSound(MethodModel method, Applied applied) {
-        Problems found = new Problems();
+        Problems found = new Problems(hints || applied.guard().tier() != PolicyAnnotation.Tier.ATTEMPTS);
         Subject subject = new Subject(type, method, null, applied.values(), index);
         Checks.check(subject, found);
         checkReplay(subject, found);

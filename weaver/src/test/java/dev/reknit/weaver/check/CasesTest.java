@@ -132,6 +132,29 @@ class CasesTest {
     }
 
     @Test
+    void withoutHints_omitsOnlyWarningsAboutCallPolicies() throws Exception {
+        List<Problem> omitted = new ArrayList<>();
+        for (String each : FILES) {
+            for (Class<?> nested : nested(each)) {
+                Weaving full = Weaver.standard().weave(bytes(nested), INDEX);
+                Weaving quick = Weaver.standard().withoutHints().weave(bytes(nested), INDEX);
+
+                assertThat(quick.classFile()).as(nested.getName()).isEqualTo(full.classFile());
+                List<Problem> missing = new ArrayList<>(full.report().problems());
+                missing.removeAll(quick.report().problems());
+                omitted.addAll(missing);
+            }
+        }
+
+        // The agent logs errors, annotations that were not applied, and warnings about saved state.
+        assertThat(omitted)
+                .isNotEmpty()
+                .allMatch(each -> each.severity() == Problem.Severity.WARNING)
+                .noneMatch(each -> each.message().startsWith("not applied"))
+                .noneMatch(each -> each.attribute().matches("(Journaled|Atomic|Checkpointed).*"));
+    }
+
+    @Test
     void every_attribute_is_in_a_message_or_free() throws IOException {
         String messages = String.join(
                 "\n", cases().stream().flatMap(each -> each.expected().stream()).toList());
