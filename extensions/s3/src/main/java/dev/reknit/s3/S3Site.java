@@ -49,7 +49,7 @@ final class S3Site implements Site {
     private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    /** A socket's timeout does not end a write that hangs. */
+    /** Bounds a whole request, since a socket timeout does not end a blocked write. */
     private static final Duration LONGEST_REQUEST = Duration.ofMinutes(5);
 
     private final SiteAddress address;
@@ -76,7 +76,7 @@ final class S3Site implements Site {
                 .defaultsMode(DefaultsMode.STANDARD)
                 .overrideConfiguration(all ->
                         all.defaultProfileFile(ProfileFile.aggregator().build()).apiCallAttemptTimeout(LONGEST_REQUEST))
-                // What servers of other makers understand; shipments have checksums of their own.
+                // These options work with S3-compatible servers of other vendors; shipments have their own checksums.
                 .serviceConfiguration(s3 -> s3.pathStyleAccessEnabled(true).chunkedEncodingEnabled(false))
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -101,7 +101,7 @@ final class S3Site implements Site {
         return CredentialsProviders.named(name);
     }
 
-    /** Read for each request, so that they can be exchanged while the program runs. */
+    /** Reads the credentials. That is done for each request, so that they can be rotated while the application runs. */
     private static AwsCredentials credentials(@Nullable Path file) {
         Map<String, String> values = file == null ? System.getenv() : values(file);
         String id = values.getOrDefault("AWS_ACCESS_KEY_ID", "");
@@ -184,7 +184,7 @@ final class S3Site implements Site {
         try {
             ResponseBytes<GetObjectResponse> object = client.getObjectAsBytes(
                     get -> get.bucket(bucket).key(prefix + name).range(range));
-            // HttpURLConnection takes a closed connection for the end of the body.
+            // HttpURLConnection treats a closed connection as the end of the body.
             Long announced = object.response().contentLength();
             int received = object.asByteArrayUnsafe().length;
             if (announced != null && received < announced) {

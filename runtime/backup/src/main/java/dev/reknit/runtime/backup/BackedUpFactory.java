@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * The service that has files put back when a method fails.
+ * Creates the policy of {@link BackedUp}, which restores files when a method fails.
  *
  * @hidden Internal; not part of the API.
  */
 public final class BackedUpFactory implements PolicyFactory<BackedUp> {
-    /** For the runtime, which finds it by its name. */
+    /** Called by the runtime, which loads this class by name. */
     public BackedUpFactory() {}
 
     @Override
@@ -55,7 +55,7 @@ public final class BackedUpFactory implements PolicyFactory<BackedUp> {
         return new BackedUpPolicy(annotation);
     }
 
-    /** What is out of range in an annotation. */
+    /** Returns the attributes of an annotation that are out of range. */
     public static List<Violation> violations(List<String> paths, long maxWait) {
         List<Violation> found = new ArrayList<>();
         if (paths.isEmpty()) {

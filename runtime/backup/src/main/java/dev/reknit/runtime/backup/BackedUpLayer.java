@@ -31,9 +31,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The files of one call: each attempt waits for its turn, backs them up, and puts them back unless it succeeds. */
+/**
+ * The {@link BackedUp} layer of one call. Each attempt waits for exclusive use of the files, backs them up, and
+ * restores them if it fails.
+ */
 final class BackedUpLayer implements Layer {
-    /** How often it is looked whether another process still has the files. */
+    /** The interval for polling whether another process still holds the files. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final BackedUp annotation;
@@ -75,7 +78,7 @@ final class BackedUpLayer implements Layer {
         }
     }
 
-    /** Sorted, so that processes take them in one order. */
+    /** Returns the real paths, sorted so that all processes lock them in the same order. */
     private List<Path> paths() {
         Set<Path> paths = new TreeSet<>();
         try {
@@ -102,7 +105,10 @@ final class BackedUpLayer implements Layer {
         };
     }
 
-    /** To cancel a future does not stop what writes the files, and nobody would learn when that ends. So the method's own is not cancelled. */
+    /**
+     * Shields the method's future from cancellation. Cancelling would not stop the writes to the files, and would hide
+     * when they end.
+     */
     @Override
     public CompletionStage<?> started(CompletionStage<?> stage) {
         Held own = held;
@@ -164,7 +170,10 @@ final class BackedUpLayer implements Layer {
         run.environment().publish(code.at(files(), values));
     }
 
-    /** What one attempt has. Files are touched by threads that nobody interrupts: a timeout must not keep them from being put back. */
+    /**
+     * The locks and savepoints of one attempt. File operations run on uninterruptible threads, so that a timeout cannot
+     * prevent the restore.
+     */
     private final class Held {
         private final List<Path> paths;
         private final FileTurn turn;

@@ -11,13 +11,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Reads what backups have, each piece once, and says which files of which backups are damaged. */
+/** Reads each chunk of the backups once, and reports which files of which backups are damaged. */
 final class BackupVerification {
     private final PieceIndex index;
     private final PieceReader reader;
     private final List<String> damage;
 
-    /** Whether a piece is whole. */
+    /** For each chunk that was read, whether it is intact. */
     private final Map<PieceId, Boolean> whole = new HashMap<>();
 
     private final Set<Long> packs = new TreeSet<>();
@@ -79,12 +79,12 @@ final class BackupVerification {
         }
     }
 
-    /** The packs with damaged pieces. */
+    /** Returns the packs that have damaged chunks. */
     Set<Long> packs() {
         return packs;
     }
 
-    /** The pieces that backups need and that are whole. */
+    /** Returns the intact chunks that the backups need. */
     Set<PieceId> whole() {
         Set<PieceId> pieces = new HashSet<>();
         whole.forEach((piece, isWhole) -> {

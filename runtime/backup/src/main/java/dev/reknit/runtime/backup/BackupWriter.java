@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** What one backup is written with: the packs, its list of files, and the counts of both. */
+/** Writes the packs and the file list of one backup, and counts its progress. */
 final class BackupWriter {
-    /** Told of after so many bytes or files, whichever comes first. */
+    /** Progress is reported after this many bytes or {@link #TOLD_FILES} files, whichever comes first. */
     private static final long TOLD_BYTES = 1 << 20;
 
     private static final long TOLD_FILES = 1_000;
@@ -35,7 +35,7 @@ final class BackupWriter {
     private long bytes;
     private long read;
 
-    /** Bytes that were read of files that are not added yet. */
+    /** The bytes read from files that have not been added yet. */
     private long pending;
 
     private long toldBytes;
@@ -50,14 +50,14 @@ final class BackupWriter {
         this.expected = () -> expected;
     }
 
-    /** Says how many bytes there will be, unless an earlier backup did. */
+    /** Sets the estimate of the total size, unless an earlier backup has provided one. */
     void expect(LongSupplier estimate) {
         if (expected.getAsLong() == 0) {
             expected = estimate;
         }
     }
 
-    /** Adds something that has no content, or one that is known. */
+    /** Adds an entry that has no content, or whose content is already stored. */
     void add(Entry entry) throws IOException {
         count(entry);
         packs.then(() -> list.add(entry));
@@ -95,7 +95,7 @@ final class BackupWriter {
         }
     }
 
-    /** Notes a file that could not be read, or a folder of which not all could. */
+    /** Records a file that could not be read, or a folder that could not be read completely. */
     void miss(String path) {
         missed.add(path);
     }

@@ -1,21 +1,22 @@
 package dev.reknit.runtime.backup;
 
 /**
- * Cuts a stream of bytes into pieces where its content says so. So bytes that are put in somewhere change the piece that they are in, and perhaps the
- * next; all others are cut as before, and known already.
+ * Splits a byte stream into content-defined chunks. An insertion changes only the chunk that contains it, and perhaps
+ * the next; all others keep their boundaries, and so are deduplicated.
  *
- * <p>A hash of the last 64 bytes moves over the stream, and there is a border where enough of its bits are 0. Up to the usual size of a piece, more of
- * them have to be; behind it, fewer, so that most pieces are near to it (Xia et al., "FastCDC: a Fast and Efficient Content-Defined Chunking
- * Approach for Data Deduplication", USENIX ATC 2016). The first quarter of a piece is not looked at.
+ * <p>A rolling hash covers the last 64 bytes, and a chunk ends where enough of its bits are 0. More bits are required
+ * before the target size and fewer after it, so that most chunks are close to that size (Xia et al., "FastCDC: a Fast
+ * and Efficient Content-Defined Chunking Approach for Data Deduplication", USENIX ATC 2016). The first quarter of the
+ * target size is skipped.
  */
 final class Chunker {
     /** For the contents of files. */
     static final Chunker FILES = new Chunker(19);
 
-    /** For lists of files, of which each backup changes a few lines. */
+    /** For file lists, in which each backup changes a few entries. */
     static final Chunker LISTS = new Chunker(15);
 
-    /** A shift by one bit for each byte forgets what was 64 bytes ago. */
+    /** A random value for each byte. The hash shifts by one bit for each byte, so a byte drops out after 64 others. */
     private static final long[] RANDOM = new long[256];
 
     static {
@@ -42,15 +43,16 @@ final class Chunker {
         lax = -1L << (Long.SIZE - bits + 2);
     }
 
-    /** The longest piece in bytes. */
+    /** Returns the maximum length of a chunk, in bytes. */
     int most() {
         return most;
     }
 
     /**
-     * How long the piece is that begins at an index.
+     * Returns the length of the chunk that begins at an index.
      *
-     * @param to where the bytes end; if that is less than {@link #most} away, the stream ends there, too
+     * @param to the end of the available bytes; if fewer than {@link #most} are available, it must be the end of the
+     *     stream
      */
     int cut(byte[] bytes, int from, int to) {
         int end = Math.min(to, from + most);

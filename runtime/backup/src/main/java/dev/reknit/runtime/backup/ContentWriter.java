@@ -7,24 +7,24 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 
-/** Cuts what is read from files into pieces. For one thread. */
+/** Reads the contents of files, and splits them into chunks. Not thread-safe. */
 final class ContentWriter {
     private static final int BUFFER = 4 * Chunker.FILES.most();
 
-    /** More in one go takes memory of the system each time. */
+    /** The maximum size of one read. Larger reads allocate native memory each time. */
     private static final int MOST_AT_ONCE = 256 << 10;
 
     private final PackWriter packs;
     private byte[] buffer = new byte[8 << 10];
 
-    /** Where bytes come from. */
+    /** A source of bytes. */
     @FunctionalInterface
     interface Source {
-        /** Reads some bytes, at least one; -1 at the end. */
+        /** Reads at least one byte, and returns the count; -1 at the end. */
         int read(byte[] into, int from, int length) throws IOException;
     }
 
-    /** The source failed, and not the repository. */
+    /** Thrown when the source fails, as opposed to the repository. */
     static final class UnreadableException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -34,9 +34,9 @@ final class ContentWriter {
     }
 
     /**
-     * What has been read.
+     * The stored content of a file.
      *
-     * @param pieces their ids, once they are known
+     * @param pieces the ids of its chunks, which are added as they become known
      */
     record Stored(List<PieceId> pieces, long bytes) {}
 
@@ -45,9 +45,9 @@ final class ContentWriter {
     }
 
     /**
-     * Reads all that a source has.
+     * Reads a source to its end, and stores its chunks.
      *
-     * @param expected how much that will be
+     * @param expected the expected length
      * @throws UnreadableException if the source cannot be read
      */
     Stored write(Source source, long expected, Function<byte[], PackedRecord> packing) throws IOException {
@@ -80,7 +80,10 @@ final class ContentWriter {
         }
     }
 
-    /** How much is left at the beginning of the buffer, since a border may be behind what was read. */
+    /**
+     * Stores the complete chunks in the buffer. Moves the remainder, whose boundary is not known yet, to the front, and
+     * returns its length.
+     */
     private int cut(int filled, boolean isEnd, List<PieceId> pieces, Function<byte[], PackedRecord> packing)
             throws IOException {
         int at = 0;

@@ -10,13 +10,14 @@ import java.util.List;
 /**
  * One file, folder or link in a backup.
  *
- * @param path from the folder that was backed up, with {@code /} between names; empty for that folder itself
- * @param mode the permissions and more, as {@code stat} has them; -1 where the system has none
- * @param modified in ns since 1970
- * @param changed when the system saw the last change of the file or what belongs to it, in ns since 1970; 0 if the file is to be read next time in any case
- * @param file what tells the file from others, as long as it is there
- * @param target of a symbolic link; the path of the other name of a file that has two; else empty
- * @param pieces the content of a file
+ * @param path relative to the source folder, with {@code /} between names; empty for that folder itself
+ * @param mode the permission bits of {@code stat}; -1 if the system has none
+ * @param modified the modification time, in nanoseconds since the epoch
+ * @param changed the time of the last change to content or metadata (ctime), in nanoseconds since the epoch; 0 forces
+ *     the next backup to read the file
+ * @param file the inode number
+ * @param target the target of a symbolic link, or the first path of a hard link; otherwise empty
+ * @param pieces the chunks of a file's content
  */
 record Entry(
         String path,
@@ -30,17 +31,17 @@ record Entry(
         long size,
         String target,
         List<PieceId> pieces) {
-    /** What it is. */
+    /** The type of an entry. */
     enum Kind {
         FOLDER,
         FILE,
         LINK,
 
-        /** A file that the backup has under another name. */
+        /** A hard link to a file that the backup has under another name. */
         SAME
     }
 
-    /** Whether nothing tells that the content is another. */
+    /** Returns whether the metadata suggests that the content is unchanged. */
     boolean isAsIn(Entry other) {
         return changed != 0
                 && kind == other.kind
@@ -70,7 +71,7 @@ record Entry(
                 pieces);
     }
 
-    /** The same with what was read of it. */
+    /** Returns a copy with the content that was read. */
     Entry with(ContentWriter.Stored read, boolean readAgain) {
         long seen = readAgain ? 0 : changed;
         return new Entry(path, kind, mode, user, group, modified, seen, file, read.bytes(), target, read.pieces());
@@ -135,7 +136,7 @@ record Entry(
         return FileNames.decode(in.readNBytes(in.readInt()));
     }
 
-    /** The order in which a folder is gone through: each folder before what is in it, and that by its names. */
+    /** Compares paths in traversal order: each folder before its contents, and siblings by name. */
     static int compare(String one, String other) {
         int end = Math.min(one.length(), other.length());
         for (int i = 0; i < end; i++) {

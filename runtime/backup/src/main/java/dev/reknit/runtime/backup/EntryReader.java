@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the list of what a backup has, piece by piece. */
+/** Reads the file list of a backup, one chunk at a time. */
 final class EntryReader implements Iterator<Entry> {
     private final DataInputStream in;
     private @Nullable Entry next;
@@ -40,7 +40,7 @@ final class EntryReader implements Iterator<Entry> {
         return next != null;
     }
 
-    /** The one that {@link #next} will give; null at the end. */
+    /** Returns the next entry without consuming it; null at the end. */
     @Nullable
     Entry peek() {
         return next;
@@ -56,7 +56,7 @@ final class EntryReader implements Iterator<Entry> {
         return result;
     }
 
-    /** The bytes of all pieces, one after the other. */
+    /** The concatenated bytes of all chunks. */
     private static final class Pieces extends InputStream {
         private final Iterator<PieceId> pieces;
         private final PieceReader reader;

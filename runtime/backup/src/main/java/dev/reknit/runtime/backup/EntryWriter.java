@@ -9,12 +9,15 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 
-/** Writes the list of what a backup has. It is made of pieces itself, so that what is as in the backup before takes no room; its end is not. */
+/**
+ * Writes the file list of a backup. The list is itself chunked, so that its unchanged parts are shared with the
+ * previous backup. Its tail is stored in the manifest.
+ */
 final class EntryWriter {
     private final PackWriter packs;
     private final List<PieceId> pieces = new ArrayList<>();
 
-    /** Given, and not stored yet. */
+    /** The chunks that were submitted, but are not stored yet. */
     private final Deque<byte[]> waiting = new ArrayDeque<>();
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -47,12 +50,12 @@ final class EntryWriter {
         bytes.write(all, at, all.length - at);
     }
 
-    /** The pieces of the list that are stored. */
+    /** Returns the stored chunks of the list. */
     List<PieceId> pieces() {
         return pieces;
     }
 
-    /** What follows them. */
+    /** Returns the bytes of the list that follow the stored chunks. */
     byte[] rest() {
         ByteArrayOutputStream rest = new ByteArrayOutputStream();
         waiting.forEach(rest::writeBytes);

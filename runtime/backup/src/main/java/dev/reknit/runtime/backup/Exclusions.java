@@ -11,7 +11,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Patterns of what a backup leaves out. One that begins with {@code /} is for paths from the folder; others are for these, and for names. */
+/**
+ * The patterns of paths that a backup excludes. A pattern that begins with {@code /} matches paths relative to the
+ * source folder; any other also matches file names.
+ */
 final class Exclusions {
     private static final String ESCAPE_OR_CLASS = "\\\\.|\\[[^]]*]";
     private static final Pattern TOKEN =
@@ -19,7 +22,10 @@ final class Exclusions {
 
     private Exclusions() {}
 
-    /** Patterns as users write them, also with a path from the working directory or an absolute one, in a form that holds wherever the folder is. */
+    /**
+     * Normalizes the user's patterns so that they do not depend on the folder's location. They may be absolute, or
+     * relative to the working directory.
+     */
     static List<String> from(Path root, List<String> patterns) {
         Set<String> all = new LinkedHashSet<>();
         String folder = root + "/";
@@ -40,9 +46,9 @@ final class Exclusions {
     }
 
     /**
-     * Which paths from the folder are left out.
+     * Returns a predicate for the excluded paths, relative to the source folder.
      *
-     * @throws IllegalArgumentException if a pattern is none
+     * @throws IllegalArgumentException if a pattern is not valid
      */
     static Predicate<String> matching(List<String> patterns) {
         Predicate<String> any = path -> false;

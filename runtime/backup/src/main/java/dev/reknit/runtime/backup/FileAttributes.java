@@ -16,12 +16,12 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What a file system knows of a file beside its content, read and put back. */
+/** Reads and restores the metadata of files. */
 final class FileAttributes {
     private static final boolean UNIX =
             FileSystems.getDefault().supportedFileAttributeViews().contains("unix");
 
-    /** Not the names of its owners, since each would be looked up. */
+    /** Omits the names of owner and group, since each would need a lookup. */
     private static final String WANTED = "unix:mode,ino,dev,nlink,uid,gid,ctime,size,lastModifiedTime";
 
     private static final int PERMISSIONS = 07777;
@@ -54,15 +54,15 @@ final class FileAttributes {
     }
 
     /**
-     * What was found.
+     * The metadata of a file.
      *
-     * @param entry without its content
-     * @param names how many the file has
-     * @param device on which it is
+     * @param entry the entry, without content
+     * @param names the number of hard links
+     * @param device the id of its device
      */
     record Found(Entry entry, int names, long device) {}
 
-    /** Looks at a file, or a link itself; null if it is something else, such as a socket. */
+    /** Reads the metadata of a file, without following links. Returns null for a special file, such as a socket. */
     static @Nullable Found read(Path path, String name) throws IOException {
         return UNIX ? unix(path, name) : basic(path, name);
     }
@@ -117,7 +117,7 @@ final class FileAttributes {
         return time.to(TimeUnit.NANOSECONDS);
     }
 
-    /** Gives a file its owners where this process may, its permissions and its time. */
+    /** Restores the permissions and modification time of a file, and its owners if this process may change them. */
     static void restore(Path path, Entry entry) throws IOException {
         restoreOwners(path, entry);
         restoreModeAndTime(path, entry);
@@ -150,11 +150,11 @@ final class FileAttributes {
             Files.setAttribute(path, "unix:uid", entry.user(), LinkOption.NOFOLLOW_LINKS);
             Files.setAttribute(path, "unix:gid", entry.group(), LinkOption.NOFOLLOW_LINKS);
         } catch (IOException onlyRootMay) {
-            // The files belong to whoever restores them.
+            // The files keep the restoring user as their owner.
         }
     }
 
-    /** The real path of a file, or what that will be when it is created. */
+    /** Returns the real path of a file, or the one that it will have once it is created. */
     static Path real(Path path) throws IOException {
         Path absolute = path.toAbsolutePath();
         Path parent = absolute.getParent();

@@ -109,7 +109,7 @@ final class FileNames {
         return folder.isEmpty() || name.isEmpty() ? folder + name : folder + "/" + name;
     }
 
-    /** Returns whether a path is a folder or lies in it. */
+    /** Returns whether a path is the given folder, or lies within it. */
     static boolean isWithin(String path, String folder) {
         return folder.isEmpty() || path.equals(folder) || path.startsWith(folder + "/");
     }

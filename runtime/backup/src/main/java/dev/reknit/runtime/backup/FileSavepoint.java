@@ -18,8 +18,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one folder or file was before an attempt. Its repository is open, and so closed to other processes, until the last savepoint in it has ended.
- * As long as that, a file there says that the newest backup is needed. Used by whoever has the {@link FileTurn}.
+ * The state of one folder or file before an attempt. Its repository stays open, and so locked against other processes,
+ * until the last savepoint in it has ended. Meanwhile a marker file records that the newest backup is still needed. The
+ * caller holds the {@link FileTurn}.
  */
 final class FileSavepoint {
     private static final String SUFFIX = ".reknit-backup";
@@ -31,17 +32,17 @@ final class FileSavepoint {
     private final Shelf shelf;
     private Predicate<String> excluded = any -> false;
 
-    /** Null if there was nothing. */
+    /** Null if the path did not exist. */
     private @Nullable Backup backup;
 
-    /** A repository that attempts within each other share. */
+    /** A repository that nested attempts share. */
     private static final class Shelf {
         private final Path place;
         private final DiskFolder folder;
         private final BackupRepository backups;
         private int users;
 
-        /** Whether the backup is needless when the last user has ended. */
+        /** Whether to delete the marker file when the last user has ended. */
         private boolean clearsMark;
 
         Shelf(Path place) {
@@ -57,10 +58,10 @@ final class FileSavepoint {
     }
 
     /**
-     * Opens the repository of a real path. Has to be {@linkplain #end ended}.
+     * Opens the repository for a real path. The caller must {@linkplain #end end} the savepoint.
      *
-     * @param to as {@link dev.reknit.BackedUp#to}
-     * @throws dev.reknit.runtime.store.StoreLockedException if another process has it
+     * @param to the value of {@link dev.reknit.BackedUp#to}
+     * @throws dev.reknit.runtime.store.StoreLockedException if another process has the repository open
      */
     static FileSavepoint open(Path path, String to) {
         String name = FileNames.last(FileNames.text(path).replace(File.separatorChar, '/'));
@@ -78,7 +79,9 @@ final class FileSavepoint {
         }));
     }
 
-    /** Makes the backup; if a dead process has left one, passes on the command that restores it. */
+    /**
+     * Takes the backup. If a crashed process has left one behind, passes the command that restores it to a consumer.
+     */
     void take(List<String> exclude, Consumer<String> onInterrupted) throws IOException {
         excluded = Exclusions.matching(Exclusions.from(path, exclude));
         synchronized (shelf) {
@@ -113,7 +116,7 @@ final class FileSavepoint {
                 || (StoreLayout.isOwn("" + file.getFileName()) && StoreFolders.isOne(file.resolveSibling("")));
     }
 
-    /** Makes the files what they were. If that fails, the backup is kept. */
+    /** Restores the files. If that fails, the backup is kept. */
     void putBack() throws IOException {
         Backup before = backup;
         if (before == null) {
@@ -143,7 +146,7 @@ final class FileSavepoint {
                 + " --replace";
     }
 
-    /** The attempt is over. */
+    /** Releases the savepoint after the attempt. */
     void end() throws IOException {
         if (OPEN.computeIfPresent(shelf.place, (any, known) -> --known.users == 0 ? null : known) == null) {
             try (DiskFolder folder = shelf.folder) {

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The turn of one attempt on some files, among all of this process. Those whose paths lie within each other are served in the order in which they came;
- * one that is asked for within another attempt does not wait for that. Safe for use by several threads.
+ * One attempt's exclusive use of some files, within this process. Attempts with overlapping paths are served in order
+ * of arrival. A nested attempt does not wait for the attempts that enclose it. Thread-safe.
  */
 final class FileTurn {
     private static final Set<FileTurn> ALL = new LinkedHashSet<>();
@@ -27,7 +27,7 @@ final class FileTurn {
         this.paths = paths;
     }
 
-    /** Joins the queue. Has to be {@linkplain #end ended}, whether it was granted or not. */
+    /** Joins the queue. The caller must {@linkplain #end end} the turn, whether or not it was granted. */
     static FileTurn on(List<Path> paths) {
         FileTurn turn = new FileTurn(paths);
         synchronized (ALL) {
@@ -39,12 +39,15 @@ final class FileTurn {
         return turn;
     }
 
-    /** Completes when it has the files. */
+    /** Returns a future that completes when the turn is granted. */
     CompletableFuture<Boolean> granted() {
         return granted;
     }
 
-    /** One within another attempt passes those that wait: they may wait for that. */
+    /**
+     * Takes the turn if it is free. A nested attempt overtakes the waiting ones, since they may be waiting for its
+     * enclosing attempt.
+     */
     private boolean take() {
         boolean isEarlier = true;
         for (FileTurn each : ALL) {
@@ -66,7 +69,7 @@ final class FileTurn {
         return outer != null && (outer == other || outer.isWithin(other));
     }
 
-    /** Makes the attempt whose turn it is. */
+    /** Runs the attempt that holds this turn. */
     @Nullable
     Object during(Attempt attempt) throws Throwable {
         FileTurn before = CURRENT.get();
@@ -78,7 +81,7 @@ final class FileTurn {
         }
     }
 
-    /** Lets the next ones in. */
+    /** Releases the files, and grants the turns that were waiting for them. */
     void end() {
         List<FileTurn> next = new ArrayList<>();
         synchronized (ALL) {
@@ -89,8 +92,8 @@ final class FileTurn {
                 }
             }
         }
-        // Not on this thread: the attempts of stages would run one within the other, before this one's caller has its
-        // answer.
+        // Use another thread. Otherwise asynchronous attempts would nest on this stack, before this attempt's caller
+        // has its result.
         for (FileTurn each : next) {
             var unused = SystemTime.INSTANCE.schedule(0, () -> each.granted.complete(true));
         }

@@ -35,8 +35,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores files. A file that replaces another is written beside it, fsynced and renamed, so at any moment it is the old
- * or the new one. Files and folders are private until they are complete. Fsyncs are batched, and the times and
+ * Restores files. A file that replaces another is written beside it, fsynced and renamed, so at any moment it is the
+ * old or the new one. Files and folders are private until they are complete. Fsyncs are batched, and the times and
  * permissions of folders come last.
  */
 final class FolderRestore {
@@ -56,7 +56,7 @@ final class FolderRestore {
     private final Predicate<Path> spared;
     private final Consumer<BackupProgress> progress;
 
-    /** The folders that are gone through, the innermost first, with the names of what belongs there. */
+    /** The folders on the current path, innermost first, each with the names that the backup has in it. */
     private final Deque<Open> open = new ArrayDeque<>();
 
     private final List<Open> finished = new ArrayList<>();
@@ -76,19 +76,21 @@ final class FolderRestore {
     private long told;
     private long expected;
 
-    /** Files that were not wanted, and have another name that is: what they hold. Null until there is one. */
+    /** The entries of unselected files that have a selected hard link. Null until the first is needed. */
     private @Nullable Map<String, Entry> outside;
 
-    /** Where these were put. */
+    /** Where each of those files was restored. */
     private final Map<String, Path> placed = new HashMap<>();
 
-    /** What becomes of files that are there. */
+    /** How existing files are treated. */
     enum Existing {
-        /** There must be none. */
+        /** The restore fails if there are any. */
         REFUSED,
-        /** They are replaced unless each byte is as it was. */
+        /** They are replaced unless their contents are identical. */
         COMPARED,
-        /** The same, but those that have the size, times and file number that the backup saw are not touched, and others are written in place. */
+        /**
+         * Files with the size, times and inode that the backup recorded are not touched. Others are rewritten in place.
+         */
         TRUSTED
     }
 
@@ -265,7 +267,7 @@ final class FolderRestore {
         return FileNames.isWithin(path, wanted);
     }
 
-    /** A file of which the backups are damaged stays as it is, and the others go on. */
+    /** Restores an entry. If its backup is damaged, the existing file is left unchanged, and the restore continues. */
     private void tryToPut(Entry entry) throws IOException {
         if (entry.kind() == Entry.Kind.SAME && damaged.contains(entry.target())) {
             damaged.add(entry.path());
@@ -383,7 +385,10 @@ final class FolderRestore {
         }
     }
 
-    /** Deletes a file or folder, but for what is spared, and what no backup can have, such as sockets; whether all is gone. */
+    /**
+     * Deletes a file or folder, except spared paths and special files such as sockets. Returns whether everything was
+     * deleted.
+     */
     static boolean delete(Path path, Predicate<Path> spared) throws IOException {
         if (spared.test(path) || FileAttributes.read(path, "") == null) {
             return false;
@@ -422,7 +427,10 @@ final class FolderRestore {
         }
     }
 
-    /** The program that has changed it may have it open still, and would write on into nothing if it were replaced. */
+    /**
+     * Returns whether the file can be rewritten in place. The application may still have it open, and would lose its
+     * later writes if it were replaced.
+     */
     private boolean isSameFile(Path place, Entry entry) throws IOException {
         FileAttributes.Found found =
                 existing == Existing.TRUSTED && Files.isWritable(place) ? FileAttributes.read(place, "") : null;
@@ -483,7 +491,10 @@ final class FolderRestore {
         }
     }
 
-    /** Whether a file has the content of an entry, piece by piece. Another one that shares it by a second name would be changed with it. */
+    /**
+     * Returns whether a file already has an entry's content. False for a file with other hard links, which restoring
+     * its attributes would also change.
+     */
     private boolean isThere(Path place, Entry entry) throws IOException {
         FileAttributes.@Nullable Found found =
                 Files.exists(place, LinkOption.NOFOLLOW_LINKS) ? FileAttributes.read(place, "") : null;
@@ -518,7 +529,7 @@ final class FolderRestore {
         Files.move(unborn, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** The first name may be one that was not wanted; then the first one that is gets the content. */
+    /** Restores a hard link. If its first name is not selected, the first selected name gets the content. */
     private void putSame(Path place, Entry entry) throws IOException {
         Path first =
                 isWanted(entry.target()) ? selection.place(entry.target()) : placed.putIfAbsent(entry.target(), place);
@@ -530,7 +541,7 @@ final class FolderRestore {
         Path unborn = unborn(place);
         Files.createLink(unborn, first);
         clear(place);
-        Files.deleteIfExists(place); // Renaming a file to another name of it does nothing.
+        Files.deleteIfExists(place); // A rename between two links to the same file does nothing.
         Files.move(unborn, place, StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/** Adds up the sizes of a folder's files beside its first backup, for the estimate of the time that is left. Short backups end before it begins. */
+/**
+ * Sums the sizes of a folder's files in the background during its first backup, to estimate the remaining time. It
+ * starts after a delay, so short backups do not need it.
+ */
 final class FolderSize extends SimpleFileVisitor<Path> implements LongSupplier, AutoCloseable {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -28,7 +31,7 @@ final class FolderSize extends SimpleFileVisitor<Path> implements LongSupplier, 
         this.leftOut = leftOut;
     }
 
-    /** 0 until it is known. */
+    /** Returns the total size, or 0 until it is known. */
     @Override
     public long getAsLong() {
         if (!begun && System.nanoTime() - created > PATIENCE_NANOS) {
@@ -43,7 +46,7 @@ final class FolderSize extends SimpleFileVisitor<Path> implements LongSupplier, 
             Files.walkFileTree(root, this);
             total = sum;
         } catch (IOException unreadable) {
-            // The backup says so, and goes without an estimate.
+            // The backup reports the failure, and continues without an estimate.
         }
     }
 

@@ -20,8 +20,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts pieces into packs, each once. Several threads hash and compress them; the one that uses this writes them, in the order in which they were
- * given, so that the same work does the same to the disk. What belongs to a piece is done when its turn has come.
+ * Writes chunks into packs, without duplicates. Several threads hash and compress the chunks. The calling thread writes
+ * them in submission order, so that the same input causes the same disk operations. The callback of a chunk runs in
+ * that order, too.
  */
 final class PackWriter implements AutoCloseable {
     private static final int MOST_PIECES_AHEAD = 4_096;
@@ -32,7 +33,7 @@ final class PackWriter implements AutoCloseable {
     private static final int INDEX = 2;
     private static final PieceId NONE = new PieceId(0, 0, 0, 0);
 
-    /** For all backups of the program: they only compute, and a backup may be as short as a call. */
+    /** Shared by all backups of the process: the threads only compute, and a backup may be as short as one call. */
     private static final Executor THREADS =
             IoThread.pool("reknit-backup", Runtime.getRuntime().availableProcessors());
 
@@ -48,28 +49,28 @@ final class PackWriter implements AutoCloseable {
     private boolean taking;
     private long stored;
 
-    /** Something that is done in its turn. */
+    /** An action that runs in submission order. */
     @FunctionalInterface
     interface Step {
         void run() throws IOException;
     }
 
-    /** Takes the id of a piece in its turn. */
+    /** Receives the id of a chunk once the chunk is stored. */
     @FunctionalInterface
     interface Taker {
         void take(PieceId id) throws IOException;
     }
 
-    /** A piece that is there or on its way, with no record if it was known already. */
+    /** A hashed and compressed chunk. It has no record if the repository already has it. */
     private record Made(PieceId id, int length, @Nullable PackedRecord record) {}
 
     private record Turn(@Nullable FutureTask<Made> piece, int bytes, Taker taker) {}
 
     /**
-     * Creates one.
+     * Creates a writer.
      *
-     * @param packBytes a pack that is larger is finished
-     * @param afterPack is done when a pack is safe and seen
+     * @param packBytes the size above which a pack is finished
+     * @param afterPack runs after each pack has become durable under its final name
      */
     PackWriter(PieceIndex index, Folder folder, @Nullable KeyProvider keys, int packBytes, Step afterPack) {
         this.index = index;
@@ -80,15 +81,15 @@ final class PackWriter implements AutoCloseable {
     }
 
     /**
-     * Gives a piece.
+     * Submits a chunk.
      *
-     * @param piece not to be changed afterwards
+     * @param piece the data, which the caller must not change afterwards
      */
     void add(byte[] piece, Taker taker) throws IOException {
         add(piece, PackedRecord::of, taker);
     }
 
-    /** The same with another way to compress it. */
+    /** Submits a chunk with a custom compression. */
     void add(byte[] piece, Function<byte[], PackedRecord> packing, Taker taker) throws IOException {
         FutureTask<Made> task = new FutureTask<>(() -> made(piece, packing));
         THREADS.execute(task);
@@ -102,7 +103,7 @@ final class PackWriter implements AutoCloseable {
         return new Made(id, piece.length, index.has(id) ? null : packing.apply(piece));
     }
 
-    /** Has something done when all pieces that were given before are stored. */
+    /** Runs an action once all previously submitted chunks are stored. */
     void then(Step step) throws IOException {
         if (turns.isEmpty() && !taking) {
             step.run();
@@ -111,13 +112,13 @@ final class PackWriter implements AutoCloseable {
         }
     }
 
-    /** Stores all that was given; returns when it is safe. */
+    /** Stores all submitted chunks, and returns when they are durable. */
     void flush() throws IOException {
         takeTurns(-1, -1);
         finishPack();
     }
 
-    /** How many bytes of pieces that nobody had are in finished packs and in the one that is written. */
+    /** Returns the stored size of the new chunks, including those in the unfinished pack. */
     long stored() {
         return stored;
     }
@@ -198,7 +199,7 @@ final class PackWriter implements AutoCloseable {
         }
     }
 
-    /** What is in no finished pack is gone; the index tells of it still. */
+    /** Discards the chunks that are in no finished pack. The index still lists them. */
     @Override
     public void close() throws IOException {
         for (Turn each : turns) {

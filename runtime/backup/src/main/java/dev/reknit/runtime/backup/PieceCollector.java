@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives back the room of pieces that no backup has any more. A pack of which too little is needed is deleted, once what is needed of it is in
- * another. After a crash some pieces may be there twice; then one of them is needed by nobody.
+ * Frees the space of the chunks that no backup refers to. A mostly unused pack is deleted once its needed chunks have
+ * been copied to another. A crash may leave duplicates, of which one copy is then unused.
  */
 final class PieceCollector {
     private final PieceIndex index;
@@ -33,11 +33,12 @@ final class PieceCollector {
     }
 
     /**
-     * Collects. Packs go a few at a time, the emptiest first, so that a full disk needs little room for it.
+     * Collects unused chunks. Packs are rewritten a few at a time, the emptiest first, so that this works on a nearly
+     * full disk.
      *
-     * @param needed the pieces of all backups that are left, the unfinished included
-     * @param unused how much of a pack has to be needed by nobody, from 0 to 1, for it to be written anew
-     * @return by how many bytes of pieces the packs have shrunk
+     * @param needed the chunks of all remaining backups, including unfinished ones
+     * @param unused the unused fraction, from 0 to 1, at which a pack is rewritten
+     * @return the number of bytes freed
      */
     long run(Set<PieceId> needed, double unused) throws IOException {
         long freed = -repairFromEarlierCopies(needed);
@@ -60,8 +61,8 @@ final class PieceCollector {
     }
 
     /**
-     * An earlier copy of a chunk counts as unused, but may be the only intact one. Stores such chunks again, and returns
-     * the bytes that took.
+     * An earlier copy of a chunk counts as unused, but may be the only intact one. Stores such chunks again, and
+     * returns the bytes that took.
      */
     private long repairFromEarlierCopies(Set<PieceId> needed) throws IOException {
         Map<Long, Pack> intact = new TreeMap<>();
@@ -83,18 +84,18 @@ final class PieceCollector {
         return intact.isEmpty() ? 0 : move(List.copyOf(intact.values()));
     }
 
-    /** Moves pieces out of packs that are to be set aside. */
+    /** Copies the needed chunks out of packs that are about to be quarantined. */
     void rescue(Set<Long> from, Set<PieceId> needed) throws IOException {
         long unused = move(packs(needed).stream()
                 .filter(each -> from.contains(each.number))
                 .toList());
     }
 
-    /** What is in a pack, by the bytes that it takes there. */
+    /** The usage of a pack, in stored bytes. */
     private static final class Pack {
         private final long number;
 
-        /** The pieces that are needed, by their offsets. */
+        /** The needed chunks, by offset. */
         private final Map<Integer, PieceId> needed = new TreeMap<>();
 
         private long total;
@@ -120,7 +121,7 @@ final class PieceCollector {
         return packs.values();
     }
 
-    /** One with a piece that cannot be read stays. */
+    /** Copies the needed chunks of some packs, and deletes the packs. A pack with an unreadable chunk is kept. */
     private long replace(List<Pack> packs) throws IOException {
         long freed = -move(packs);
         for (Pack each : packs) {
@@ -133,7 +134,7 @@ final class PieceCollector {
         return freed;
     }
 
-    /** Writes what is needed of packs into new ones, and says how many bytes that took. */
+    /** Copies the needed chunks of some packs into new packs, and returns the number of bytes written. */
     private long move(List<Pack> from) throws IOException {
         try (PieceReader reader = new PieceReader(index, folder, keys);
                 PackWriter writer = new PackWriter(index, folder, keys, packBytes, () -> {})) {

@@ -5,7 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import org.jspecify.annotations.Nullable;
 
-/** What a piece is known by: the SHA-256 of its bytes. */
+/** The identity of a chunk: the SHA-256 of its bytes. */
 record PieceId(long a, long b, long c, long d) {
     static final int BYTES = 32;
 
@@ -31,13 +31,15 @@ record PieceId(long a, long b, long c, long d) {
         into.putLong(a).putLong(b).putLong(c).putLong(d);
     }
 
-    /** Written out, since the first use of what a record is given costs a short backup much of its time. */
+    /**
+     * Written by hand, because bootstrapping a record's generated method is a large part of the time of a short backup.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof PieceId id && a == id.a && b == id.b && c == id.c && d == id.d;
     }
 
-    /** The bytes are as good as drawn at random. */
+    /** The bytes of a SHA-256 are already uniformly distributed. */
     @Override
     public int hashCode() {
         return (int) a;

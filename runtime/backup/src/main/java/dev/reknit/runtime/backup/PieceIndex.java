@@ -19,11 +19,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of each chunk. Chunks are deduplicated only among those under one key, so that a backup needs no key but its
- * own and never rests on unencrypted data. An instance is the view for one key. One thread changes it; others may read.
+ * The place of each chunk. Chunks are deduplicated only among those under one key, so that a backup needs no key but
+ * its own and never rests on unencrypted data. An instance is the view for one key. One thread changes it; others may
+ * read.
  */
 final class PieceIndex {
-    /** In the last record of a pack: the id, the offset, the bytes that it takes there, and its length. */
+    /** The size of an entry in a pack's index record: the id, the offset, the stored size and the original length. */
     static final int ENTRY = PieceId.BYTES + 3 * Integer.BYTES;
 
     private final Packs shared;
@@ -99,7 +100,9 @@ final class PieceIndex {
         return true;
     }
 
-    /** The later of two copies counts, because a damaged chunk is stored again. */
+    /**
+     * Adds the entries of a pack. Of two copies of a chunk the later one wins, because a damaged chunk is stored again.
+     */
     private void addAll(long pack, ByteBuffer entries) {
         while (entries.remaining() >= ENTRY) {
             PieceId id = PieceId.read(entries);

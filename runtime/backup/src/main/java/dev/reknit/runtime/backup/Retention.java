@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 public final class Retention {
     private static final Pattern RULE = Pattern.compile("(\\d{1,6}) +(\\w+)");
 
-    /** Nothing but the newest, and those with names. */
+    /** Keeps only the newest backup and the named ones. */
     static final Retention NEWEST = new Retention("the newest", ZoneOffset.UTC);
 
     private static final Pattern WINDOW = Pattern.compile("within +([1-9]\\d{0,4}) *(h|hours?|d|days?)");
@@ -38,7 +38,7 @@ public final class Retention {
     private final ZoneId zone;
     private final List<Rule> rules = new ArrayList<>();
 
-    /** A number of periods, each of which has a name of its own. */
+    /** Keeps one backup in each of a number of periods. The function maps a time to the identity of its period. */
     private record Rule(int count, Function<ZonedDateTime, Object> period) {}
 
     private Retention(String text, ZoneId zone) {
@@ -94,7 +94,7 @@ public final class Retention {
                         + " latest, weekly and yearly, or a window such as within 7d or within 12h");
     }
 
-    /** Those that are kept of the backups of one folder. */
+    /** Returns the backups of one source that are kept. */
     Set<Backup> kept(List<Backup> oldestFirst) {
         Set<Backup> kept = byRules(oldestFirst);
         kept.addAll(byRules(

@@ -7,7 +7,7 @@ import dev.reknit.runtime.store.KeyProvider;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** The folder of a repository with its keys and its cached index. For one thread. */
+/** The folder of a repository, with its keys and its cached index. Not thread-safe. */
 final class Storage {
     private final Folder folder;
     private final @Nullable KeyProvider keys;
@@ -37,10 +37,7 @@ final class Storage {
         return catalog;
     }
 
-    /**
-     * Precedes a change. A killed process may have left half a file, or one whose name is not durable yet, on which
-     * nothing may build.
-     */
+    /** Prepares for a change. A killed process may have left a partial file, or one whose name is not durable yet. */
     void recover() throws IOException {
         BackupFileWriter.discard(folder, BackupFile.PACK);
         BackupFileWriter.discard(folder, BackupFile.BACKUP);
@@ -58,7 +55,7 @@ final class Storage {
         return known;
     }
 
-    /** Precedes each operation: the current key may have been rotated, and another process may have written. */
+    /** Prepares for an operation: the current key may have been rotated, and another process may have written. */
     void refresh() throws IOException {
         if (index != null) {
             index = index.under(RepositoryKeys.current(keys));

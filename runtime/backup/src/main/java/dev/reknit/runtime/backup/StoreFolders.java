@@ -13,7 +13,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.function.Predicate;
 
-/** Folders of stores and of backups among the user's files. */
+/** Recognizes the folders of stores and repositories among the user's files. */
 final class StoreFolders {
 
     private StoreFolders() {}
@@ -39,12 +39,18 @@ final class StoreFolders {
         }
     }
 
-    /** Whether a file is the lock of one. A process that has the lock loses it by reading the file. */
+    /**
+     * Returns whether a file is the lock file of such a folder. A process that holds the lock would lose it by reading
+     * the file.
+     */
     static boolean isLock(Path file) {
         return file.endsWith(StoreLayout.LOCK) && isOne(file.resolveSibling(""));
     }
 
-    /** Throws a {@link dev.reknit.runtime.store.StoreLockedException} if a program has one open that is within a folder. */
+    /**
+     * Throws a {@link dev.reknit.runtime.store.StoreLockedException} if a process has a store or repository open below
+     * a folder.
+     */
     static void refuseOpen(Path root, Predicate<Path> spared) throws IOException {
         Files.walkFileTree(root, new SimpleFileVisitor<>() {
             @Override

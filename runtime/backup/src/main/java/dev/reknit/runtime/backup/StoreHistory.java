@@ -12,8 +12,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds in the backups of a store what it was at a moment: the snapshots of the last backup before, and the log from there on, of which later backups have
- * more. One whose log does not go on from what came before is of a store that was restored meanwhile, and is passed over.
+ * Assembles a store's state at a point in time from its backups: the snapshots of the last earlier backup, and the
+ * journal from there on, as later backups extend it. A backup whose journal does not continue the earlier ones belongs
+ * to a store that was restored meanwhile, and is skipped.
  */
 final class StoreHistory {
 
@@ -26,20 +27,20 @@ final class StoreHistory {
     }
 
     /**
-     * What was found.
+     * The files for a point in time.
      *
-     * @param base the last backup before the moment; null if the log has all from its beginning
-     * @param files by their names
-     * @param history these, and the snapshots of later backups
+     * @param base the last backup before that point; null if the journal is complete from its beginning
+     * @param files the files by name
+     * @param history those files, plus the snapshots of later backups
      */
     record Found(@Nullable Backup base, Map<String, Entry> files, Map<String, Entry> history) {}
 
     /**
-     * Looks for it.
+     * Finds the files for a point in time.
      *
-     * @param isBefore whether a backup has nothing later than the moment
-     * @param isBehind whether a backup has all up to the moment
-     * @return null if no backup has it
+     * @param isBefore tests whether a backup contains nothing after that point
+     * @param isBehind tests whether a backup reaches that point
+     * @return null if the backups do not cover it
      */
     @Nullable
     Found find(Predicate<Backup> isBefore, Predicate<Backup> isBehind) throws IOException {
@@ -55,7 +56,10 @@ final class StoreHistory {
         return null;
     }
 
-    /** Adds to a backup the logs of those from an index on. Where a restore has made two histories of one, the second is tried, too. */
+    /**
+     * Extends a backup with the journals of the backups from an index on. If a restore has forked the history, also
+     * tries the second branch.
+     */
     private @Nullable Found extend(int index, int from, Predicate<Backup> isBehind) throws IOException {
         Backup base = index < 0 ? null : oldestFirst.get(index).backup();
         Map<String, Entry> files =
@@ -88,7 +92,7 @@ final class StoreHistory {
         return log;
     }
 
-    /** Whether a log begins with all that another has from there on, and leaves no gap. */
+    /** Returns whether a later journal continues an earlier one, without a gap or a divergence. */
     private boolean goesOn(Map<String, Entry> log, Map<String, Entry> later) throws IOException {
         if (later.isEmpty()) {
             return false;

@@ -17,7 +17,7 @@ public final class Throttle implements Consumer<BackupProgress> {
     /**
      * Creates a throttle.
      *
-     * @param bytesPerSecond is asked after each MiB; 0 for no limit
+     * @param bytesPerSecond supplies the limit after each MiB; 0 for no limit
      */
     public Throttle(LongSupplier bytesPerSecond, Clock clock) {
         this.bytesPerSecond = bytesPerSecond;

@@ -3,14 +3,17 @@ package dev.reknit.runtime.shipping;
 import dev.reknit.runtime.time.Clock;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What the site lacks, and since when. Safe for use by several threads, of which one ships. */
+/** Tracks the replication lag of a site. Thread-safe, with a single shipping thread. */
 final class Backlog {
     private static final long NOTHING = Long.MAX_VALUE;
 
     private final Clock clock;
     private final long origin;
 
-    /** When the first record became safe that is in no shipment yet, and the first of those that are under way. */
+    /**
+     * When the oldest record that is in no shipment yet became durable. {@link #underWaySince} is that time for the
+     * running shipment.
+     */
     private final AtomicLong waitingSince = new AtomicLong(NOTHING);
 
     private volatile long underWaySince = NOTHING;
@@ -21,14 +24,14 @@ final class Backlog {
         origin = clock.nanoTime();
     }
 
-    /** A record is safe at the first place. */
+    /** Notes that a record is durable on the primary. */
     void add(long position) {
         if (position > shipped && waitingSince.get() == NOTHING) {
             waitingSince.compareAndSet(NOTHING, now());
         }
     }
 
-    /** A shipment is about to take all that is safe. */
+    /** Notes that a shipment is about to take all durable records. */
     void depart() {
         long since = waitingSince.get();
         underWaySince = Math.min(underWaySince, since);
@@ -44,7 +47,7 @@ final class Backlog {
         return shipped;
     }
 
-    /** The age of the oldest record that the site lacks; 0 if it has all. */
+    /** Returns the age of the oldest record that the site lacks; 0 if it has all. */
     long lagNanos() {
         long since = Math.min(waitingSince.get(), underWaySince);
         return since == NOTHING ? 0 : now() - since;

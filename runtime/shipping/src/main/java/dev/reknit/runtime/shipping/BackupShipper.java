@@ -26,8 +26,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ships the local repository of a store's backups. Each repository has a file with a random id and a cargo of its own,
- * so a new one, after a lost disk or a takeover, is shipped beside the earlier ones. For one thread.
+ * Ships the local repository of a store's backups. Each repository has a file with a random id, and its own name prefix
+ * (cargo) at the site. A new repository, after a lost disk or a takeover, is therefore shipped beside the earlier ones.
+ * Not thread-safe.
  */
 final class BackupShipper {
     static final String ID = "shipping-id";
@@ -148,7 +149,7 @@ final class BackupShipper {
                     .findFirst()
                     .orElse(new CopyAudit.Repository(List.of(), null));
         } finally {
-            checkUnchanged(now); // Otherwise a concurrent deletion would pass for damage.
+            checkUnchanged(now); // Otherwise a concurrent deletion would be mistaken for damage.
         }
         if (!audit.damage().isEmpty()) {
             // Losses cannot be distinguished from deletions, so neither is shipped until the repository is sound again.

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one cargo from a site, while it is shipped. Fetches only what a folder does not have, so it can be stopped at any
- * point and begun again. For one thread.
+ * Downloads one cargo (a store or a repository) from a site, while shipping continues. It fetches only the data that
+ * the target folder lacks, so it can be interrupted and restarted at any point. Not thread-safe.
  */
 final class Download {
     private static final int TAILS_AT_ONCE = 64;
@@ -28,7 +28,7 @@ final class Download {
     private final String cargo;
     private final ObjectCache<String, byte[]> objects = new ObjectCache<>();
 
-    /** What the folder is known to have. */
+    /** The files that the folder is known to have. */
     private final Map<String, ShippedFile> written = new HashMap<>();
 
     private @Nullable Manifest knownIndex;
@@ -37,7 +37,9 @@ final class Download {
     /** The state to read; empty for the newest. */
     private String generation = "";
 
-    /** The site has lost or damaged an object, unless a newer index has just made it needless. */
+    /**
+     * Thrown when an object at the site is missing or damaged. A newer index may just have made that object obsolete.
+     */
     static final class DamageException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -51,7 +53,7 @@ final class Download {
         }
     }
 
-    /** Is asked before a folder is changed, and throws if it must not be. */
+    /** Runs before a folder is changed, and throws to prevent the change. */
     @FunctionalInterface
     interface Consent {
         void give(Manifest next) throws IOException;
@@ -105,13 +107,13 @@ final class Download {
                 .toList();
     }
 
-    /** The last that was shipped; null if nothing was. */
+    /** Returns the latest shipped state, or null if nothing was shipped. */
     @Nullable
     Manifest latest() throws IOException {
         return untilSteady(this::look).orElse(null);
     }
 
-    /** The same, and null if it is damaged: for those who are about to replace it. */
+    /** Like {@link #latest}, but reports damage and returns null, for callers that are about to replace the state. */
     @Nullable
     Manifest latestIfWhole(Consumer<String> onDamage) throws IOException {
         try {
@@ -123,9 +125,9 @@ final class Download {
     }
 
     /**
-     * Makes a folder have the last that was shipped.
+     * Brings a folder up to the latest shipped state.
      *
-     * @param ours which other files are deleted
+     * @param ours selects the files that are deleted if that state lacks them
      * @return null if nothing was shipped
      */
     @Nullable
@@ -145,7 +147,7 @@ final class Download {
         return manifest.files().equals(written) && Set.copyOf(folder.list()).containsAll(written.keySet());
     }
 
-    /** The next folder is another one, or somebody else has written to it. */
+    /** Forgets the known contents, because the folder has been replaced or changed by someone else. */
     void forgetFolder() {
         written.clear();
     }

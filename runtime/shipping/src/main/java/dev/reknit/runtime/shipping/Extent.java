@@ -14,21 +14,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a file, and the object that has it.
+ * A range of a file, and the site object that holds it.
  *
- * @param offset where it begins in the object, or in the payload of a tail
- * @param hash the beginning of its SHA-256
- * @param objectBytes the size of the object, which may bundle parts of several files
+ * @param offset its offset in the object, or in the payload of a tail
+ * @param hash the first eight bytes of its SHA-256
+ * @param objectBytes the size of the object, which may bundle ranges of several files
  */
 record Extent(String object, int offset, int length, long hash, int objectBytes) {
-    /** Whoever can write to a site must not be able to lead a standby out of its folder. */
+    /** Names are restricted, so that write access to a site cannot make a standby write outside its folder. */
     private static final Pattern PLAIN_NAME = Pattern.compile("\\w[\\w.-]*");
 
     static Extent of(String object, byte[] bytes) {
         return new Extent(object, 0, bytes.length, hash(bytes), bytes.length);
     }
 
-    /** Cuts it out of its object; null if the object is damaged there. */
+    /** Extracts this extent from its object. Returns null if those bytes are damaged. */
     byte @Nullable [] in(byte[] whole) {
         byte[] bytes = offset + length > whole.length ? null : Arrays.copyOfRange(whole, offset, offset + length);
         return bytes != null && matches(bytes) ? bytes : null;
@@ -71,7 +71,7 @@ record Extent(String object, int offset, int length, long hash, int objectBytes)
         return bytes.length == length && hash(bytes) == hash;
     }
 
-    /** Whether a file has it at an offset. */
+    /** Returns whether a file has this extent's bytes at an offset. */
     boolean isIn(DataFile file, long offset) throws IOException {
         return offset + length <= file.size() && matches(read(file, offset, length));
     }

@@ -60,7 +60,7 @@ record FolderSite(Path folder) implements Site {
 
     @Override
     public byte @Nullable [] read(String name) throws IOException {
-        // Opening the folder makes a client of NFS ask the server, where it may remember that there was no such file.
+        // Opening the folder makes an NFS client revalidate with the server, instead of using a cached "no such file".
         try (var fresh = Files.newDirectoryStream(folder)) {
             return SharedFiles.read(folder.resolve(name));
         } catch (NoSuchFileException none) {

@@ -11,12 +11,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The files of a folder at one moment, and the objects that hold their bytes.
+ * The files of a folder at one moment, and the site objects that hold their bytes.
  *
- * @param name of the index or tail that it ends with
- * @param position the last of the log
- * @param millis everything acknowledged before this time is in it, by the clock of the primary
- * @param writtenMillis the start of the grace period of the generation before; later than {@code millis} in a takeover
+ * @param name the name of its last index or tail
+ * @param position the last journal position
+ * @param millis everything acknowledged before this time is included, by the clock of the primary
+ * @param writtenMillis the start of the grace period of the previous generation; later than {@code millis} in a
+ *     takeover
  * @param followsErasure whether earlier generations hold erased data, and so get no grace period
  */
 record Manifest(

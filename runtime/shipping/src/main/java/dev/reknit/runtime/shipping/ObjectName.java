@@ -8,13 +8,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The name of something that was shipped, such as {@code store-3-17.tail}. None is used twice.
+ * The name of a shipped object, such as {@code store-3-17.tail}. Names are never reused.
  *
- * @param cargo {@link #STORE} or a name that begins with {@link #BACKUPS}
- * @param token of the term in which it was shipped
- * @param number rises within a term
- * @param kind {@link #INDEX} for a manifest, {@link #TAIL} for what goes on from the number before, or a serial
- *     number and {@link #DATA} for bytes of files that were sent ahead of the index or tail with this number
+ * @param cargo what is shipped: {@link #STORE}, or a name that begins with {@link #BACKUPS}
+ * @param token the token of the term in which it was shipped
+ * @param number increases within a term
+ * @param kind {@link #INDEX} for a manifest, {@link #TAIL} for an increment to the previous number, or a serial number
+ *     and {@link #DATA} for file contents that were uploaded ahead of the index or tail with this number
  */
 record ObjectName(String cargo, long token, long number, String kind) {
     static final String STORE = "store";
@@ -28,7 +28,7 @@ record ObjectName(String cargo, long token, long number, String kind) {
     private static final Pattern FORM =
             Pattern.compile("(\\w+)-([1-9]\\d{0,17})-([1-9]\\d{0,17})\\.(index|tail|(?:\\d+\\.)?data|.*\\.tmp)");
 
-    /** Those of a cargo at a site, oldest first. */
+    /** Returns the objects of a cargo at a site, oldest first. */
     static List<ObjectName> list(Site site, String cargo) throws IOException {
         return parse(site.list()).filter(each -> each.cargo.equals(cargo)).toList();
     }

@@ -15,21 +15,24 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store whose files can be held as they are at one moment, while calls go on: deletions are put off until the pin is
- * gone. Its log is pruned only as far as was asked for at the last moment that the site has: so all that a take-over
- * leaves stranded stays, with the declarations that make it readable.
+ * A store whose files can be pinned at one moment while calls continue: deletions are deferred until the pin is
+ * released. The journal is pruned only as far as the last shipped state allows. Records that a takeover leaves
+ * unshipped therefore remain, together with the declarations needed to read them.
  */
 final class PinnedStore extends ForwardingStore {
     private final SortedMap<Long, Snapshot> snapshots = new TreeMap<>();
     private final Set<Snapshot> doomed = new LinkedHashSet<>();
 
-    /** The same list as long as they do not change, so that pins are cheap to make and compare; empty after a change. */
+    /** A cached list of the snapshots, so that pins are cheap to create and compare; empty after a change. */
     private List<Snapshot> listed = List.of();
 
     private boolean pinned;
     private long newestPinned;
 
-    /** From where on the log is needed, by the last word, by the furthest, and by the furthest that was shipped. */
+    /**
+     * The latest pruning request. {@link #needed} is the highest request, and {@link #prunable} the highest that was
+     * shipped.
+     */
     private long wanted;
 
     private long needed;
@@ -38,11 +41,11 @@ final class PinnedStore extends ForwardingStore {
     private int erasing;
 
     /**
-     * What a crash at one moment could have left.
+     * A crash-consistent state of the store.
      *
-     * @param first from where on the log is needed
-     * @param position where it ends
-     * @param erasures how often segments were written anew before
+     * @param first the first journal position that is needed
+     * @param position the last journal position
+     * @param erasures the number of earlier erasures, which rewrite segments
      */
     record Pin(List<Snapshot> snapshots, long first, long position, long erasures) {}
 
@@ -51,7 +54,7 @@ final class PinnedStore extends ForwardingStore {
         store.snapshots().forEach(each -> snapshots.put(each.number(), each));
     }
 
-    /** Null while records are being erased. */
+    /** Pins the current state. Returns null while records are being erased. */
     synchronized @Nullable Pin pin() {
         pinned = erasing == 0;
         newestPinned = snapshots.isEmpty() ? 0 : snapshots.lastKey();
@@ -59,17 +62,17 @@ final class PinnedStore extends ForwardingStore {
         return pinned ? new Pin(listed, Math.max(store.first(), needed), store.durable(), erasures) : null;
     }
 
-    /** Whether all that was read so far is of that moment. */
+    /** Returns whether a pin is still valid, so that everything read so far belongs to its state. */
     synchronized boolean holds(Pin pin) {
         return erasures == pin.erasures;
     }
 
-    /** The site has that moment. */
+    /** Notes that the site has the state of a pin. */
     synchronized void shipped(Pin pin) {
         prunable = pin.first;
     }
 
-    /** Does what was put off. */
+    /** Releases the pin, and performs the deferred deletions. */
     synchronized void unpin() {
         pinned = false;
         if (store.failure() == null) {
@@ -78,7 +81,7 @@ final class PinnedStore extends ForwardingStore {
         }
     }
 
-    /** Nothing in the log tells of a snapshot before this has returned. */
+    /** The journal does not refer to a snapshot before this method returns, so no pin can miss one that it needs. */
     @Override
     public Snapshot writeSnapshot(long position, SnapshotWriter writer) {
         Snapshot written = store.writeSnapshot(position, writer);
@@ -130,12 +133,15 @@ final class PinnedStore extends ForwardingStore {
         store.prune(Math.min(before, prunable));
     }
 
-    /** Prunes what could not be when it was asked for. Not for the thread that ships: others may be reading the log. */
+    /**
+     * Performs deferred pruning. The shipping thread must not call this, because other threads may be reading the
+     * journal.
+     */
     synchronized void pruneRest() {
         prune(wanted);
     }
 
-    /** Does not wait for a site that hangs: it breaks the pin. */
+    /** Invalidates the pin instead of waiting for it, since the site may hang. */
     @Override
     public void erase(RecordEraser eraser) {
         synchronized (this) {

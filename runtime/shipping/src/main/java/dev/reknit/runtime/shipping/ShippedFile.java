@@ -2,7 +2,7 @@ package dev.reknit.runtime.shipping;
 
 import java.util.List;
 
-/** A file at a site: its extents one behind the other, then zeros up to its size. */
+/** A file at a site: its extents in order, followed by zeros up to its size. */
 record ShippedFile(long size, List<Extent> extents) {
     static final ShippedFile EMPTY = new ShippedFile(0, List.of());
 

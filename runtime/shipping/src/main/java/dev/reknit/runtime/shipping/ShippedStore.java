@@ -11,7 +11,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A store that is shipped: it acknowledges only what its {@link Shipping} allows, and ends when that does. */
+/**
+ * A store that is shipped to a site. It acknowledges a record only when its {@link Shipping} allows that, and fails
+ * when that fails.
+ */
 final class ShippedStore extends ForwardingStore {
     private final Shipping shipping;
     private final long openedAt;
@@ -49,7 +52,10 @@ final class ShippedStore extends ForwardingStore {
         shipping.awaitAcknowledgeable(position);
     }
 
-    /** Where nothing may be lost, other stores must not build on a record before the site has it. */
+    /**
+     * If no loss is allowed, a record counts as durable only once the site has it, so that other stores do not depend
+     * on it earlier.
+     */
     @Override
     public long durable() {
         return Math.min(store.durable(), Math.max(openedAt, shipping.safe()));
@@ -76,7 +82,7 @@ final class ShippedStore extends ForwardingStore {
         return own != null ? own : store.failure();
     }
 
-    /** The process may be gone at any moment from now on, so later calls wait for the site, as long as it answers. */
+    /** From now on the process may exit at any moment, so later calls wait for the site as long as it responds. */
     @Override
     public void end() {
         ending = true;
@@ -88,7 +94,7 @@ final class ShippedStore extends ForwardingStore {
         try {
             store.awaitDurable(appended.get());
         } catch (StoreFailedException ended) {
-            // What was safe before is shipped all the same.
+            // The records that were already durable are still shipped.
         }
         shipping.settle();
     }

@@ -23,13 +23,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ships a store, one moment after the other. Each shipment leaves at the site what a crash could have left at the first
- * place, so recovery needs nothing new. Bytes go as they are in the files: what is encrypted stays so.
+ * Ships successive states of a store to a site. Each shipment leaves a crash-consistent copy there, so ordinary
+ * recovery can open it. Files are shipped byte for byte, so encrypted data stays encrypted.
  *
- * <p>Most shipments are a {@link Tail} with the changes. After a failure, and when tails have piled up, a {@link
- * Manifest} begins a new generation. An unchanged store causes no request.
+ * <p>Most shipments are a {@link Tail} with the changes. After a failure, and when tails have piled up, a
+ * {@link Manifest} begins a new generation. An unchanged store causes no request.
  *
- * <p>Has no threads. One thread ships, a second may sweep, and a third may send heartbeats.
+ * <p>This class starts no threads. One thread ships, a second may sweep, and a third may send heartbeats.
  */
 final class Shipper {
 
@@ -50,7 +50,7 @@ final class Shipper {
     private long erasures;
     private long position;
 
-    /** What the site has; null if that is not known. */
+    /** The state that the site has; null if that is unknown. */
     private @Nullable Shipped last;
 
     private record Shipped(Pin pin, String firstSegment) {}
@@ -73,9 +73,9 @@ final class Shipper {
     }
 
     /**
-     * Begins a term, unless it has one.
+     * Returns the current term, and begins one if necessary.
      *
-     * @throws StoreFailedException if the store has to end
+     * @throws StoreFailedException if the store must stop, for example after a takeover
      */
     Term connect() throws IOException {
         Term own = term;
@@ -89,10 +89,10 @@ final class Shipper {
     }
 
     /**
-     * Ships all that is safe in the store now.
+     * Ships everything that is durable in the store now.
      *
-     * @return false if records were erased meanwhile, so that it has to be done again
-     * @throws StoreFailedException if the store has to end
+     * @return false if records were erased meanwhile, so that the call must be repeated
+     * @throws StoreFailedException if the store must stop, for example after a takeover
      */
     boolean ship() throws IOException {
         Term own = connect();
@@ -121,7 +121,7 @@ final class Shipper {
         Shipped before = last;
         last = null;
         if (inDoubt.getAndSet(false) || before == null) {
-            confirm(own); // A request may have failed because the site is another's, or gone.
+            confirm(own); // A request may have failed because the site was taken over, or is gone.
         }
         if (upload == null) {
             upload = new Upload(site, folder, ObjectName.STORE, own.token(), listener);
@@ -156,7 +156,7 @@ final class Shipper {
         if (before == null || to.needsIndex()) {
             current = to.index(pin.position(), millis, parts, () -> {
                 checkHolds(pin);
-                confirm(own); // An index would make an empty mount point pass for the site.
+                confirm(own); // An index would make an empty mount point look like the site.
             });
         } else {
             Set<String> deleted = new TreeSet<>(onlyLogGrew ? Set.of() : to.names());
@@ -190,12 +190,12 @@ final class Shipper {
         }
     }
 
-    /** Up to where the site has the log, for certain. */
+    /** Returns the journal position that the site is confirmed to have. */
     long position() {
         return position;
     }
 
-    /** Null before the site was reached. */
+    /** Returns the current term; null before the site has been reached. */
     @Nullable
     Term term() {
         return term;

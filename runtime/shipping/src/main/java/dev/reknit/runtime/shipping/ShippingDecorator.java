@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has stores shipped as {@code reknit.store.<name>.ship.…} says.
+ * Adds log shipping to the stores for which {@code reknit.store.<name>.ship.…} is configured.
  *
  * @hidden Internal; not part of the API.
  */
@@ -125,12 +125,12 @@ public final class ShippingDecorator implements StoreDecorator {
         try {
             return use.apply(settings.text(ShippingSettings.TO, ""), settings.loader());
         } catch (IllegalArgumentException e) {
-            // Without the value: one that is refused may have a password.
+            // The message omits the value, which may contain a password.
             throw new IllegalArgumentException("reknit.store." + settings.name() + ".ship.to: " + e.getMessage(), e);
         }
     }
 
-    /** Null if the store is not to be shipped. */
+    /** Returns the shipping settings, or null if the store is not shipped. */
     static @Nullable StoreSettings settings(StoreSettings own) {
         StoreSettings settings = own.part("ship", ShippingSettings.WORDS);
         if (!settings.text(ShippingSettings.TO, "").isEmpty()) {

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code reknit.store.<name>.ship.…} says ({@code docs/disaster-recovery.md}).
+ * The settings {@code reknit.store.<name>.ship.…} ({@code docs/disaster-recovery.md}).
  *
  * @param maxLossNanos {@link Long#MAX_VALUE} if calls never wait
  * @param backups the folder of the store's backups; null if it has none, or they are remote
@@ -82,7 +82,7 @@ record ShippingSettings(
         return value;
     }
 
-    /** Between shipments: short enough that calls need not wait while the site answers. */
+    /** Returns the pause between shipments, which is short enough that calls need not wait while the site responds. */
     Duration pause() {
         return maxLossNanos == 0
                 ? every

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The url of a site. It has no secrets, only the names of files or variables that have them, so it may be shown.
+ * The URL of a site. It contains no secrets, only the names of files or variables that hold them, so it may be
+ * displayed.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -69,9 +70,9 @@ public record SiteAddress(URI uri, Map<String, String> parameters) {
     }
 
     /**
-     * The value of a parameter.
+     * Returns the value of a required parameter.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if it is missing
      */
     public String required(String name, String example) {
         String value = parameters.get(name);

@@ -10,18 +10,18 @@ import java.io.DataInputStream;
 import java.io.IOException;
 
 /**
- * What a standby's folder has, in the file that keeps programs from writing to it.
+ * The state of a standby's folder. It is stored in the marker file that prevents applications from writing there.
  *
- * @param token of the term that shipped it; 0 if nothing was fetched to its end
- * @param claim of that term
- * @param whole false from the beginning of a fetch to its end
- * @param writer drawn at random by who has written to the folder last
+ * @param token the token of the term that shipped the contents; 0 if no fetch has completed
+ * @param claim the claim of that term
+ * @param whole false while a fetch is in progress
+ * @param writer a random id of the last process that wrote to the folder
  */
 record StandbyMark(long token, long claim, long position, boolean whole, long writer) {
     /**
-     * That of a folder; a blank one if the folder is unused.
+     * Reads the mark of a folder. Returns a blank mark if the folder is unused.
      *
-     * @throws IOException if it has something else
+     * @throws IOException if the folder has other contents
      */
     static StandbyMark in(Folder folder) throws IOException {
         byte[] bytes = SmallFiles.read(folder, FolderStore.STANDBY);
@@ -36,7 +36,10 @@ record StandbyMark(long token, long claim, long position, boolean whole, long wr
         return new StandbyMark(0, 0, 0, false, 0);
     }
 
-    /** A program that was started on a new disk, and refused, has left a log without records. */
+    /**
+     * A journal without records counts as unused: an application leaves one if it was started on a new disk and
+     * rejected.
+     */
     private static boolean isUnused(Folder folder) throws IOException {
         return folder.list().stream().allMatch(each -> StoreLayout.isOwn(each) && !each.equals(Ticket.FILE))
                 && hasNoRecords(folder);
@@ -51,8 +54,8 @@ record StandbyMark(long token, long claim, long position, boolean whole, long wr
     }
 
     /**
-     * Whether what a site has goes on from this. It may have less only by a take-over that did not accept the rest; and a
-     * site that was filled again has later terms only.
+     * Returns whether a site's state continues this one. The site may have fewer records only after a takeover that
+     * discarded the rest; and a site that was refilled has only later terms.
      */
     boolean isContinuedBy(Manifest next, Terms terms) throws IOException {
         if (token == 0) {

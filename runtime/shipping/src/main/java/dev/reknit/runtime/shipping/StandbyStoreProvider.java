@@ -21,7 +21,7 @@ import java.io.IOException;
 import java.util.Set;
 
 /**
- * Opens what was shipped to a site for reading: objects are as they were then, and nothing is saved.
+ * Opens the state that was shipped to a site, read-only. Objects have their last shipped state, and nothing is saved.
  *
  * @hidden Internal; not part of the API.
  */
@@ -60,7 +60,7 @@ public final class StandbyStoreProvider implements StoreProvider {
         }
     }
 
-    /** When the site is lost, what was fetched before is all that there is to read. */
+    /** Fetches the latest state. If the site is unavailable, the previously fetched state is used. */
     private static void update(Standby standby, Folder folder) {
         try {
             standby.update(folder);
@@ -107,7 +107,7 @@ public final class StandbyStoreProvider implements StoreProvider {
             throw failure();
         }
 
-        /** The first place may have been about to; it stays until that has. */
+        /** Does nothing. The snapshot stays until the primary has deleted it. */
         @Override
         public void deleteSnapshot(Snapshot snapshot) {}
 

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** The lease in a quorum that a store needs to acknowledge calls, and another place to take over. */
+/** A lease in a quorum. The primary needs it to acknowledge calls, and a standby needs it to take over. */
 final class StoreLease implements AutoCloseable {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -20,25 +20,25 @@ final class StoreLease implements AutoCloseable {
     private volatile long untilNanos;
 
     /**
-     * Creates one that is not taken.
+     * Creates a lease that is not yet held.
      *
-     * @param folder of the store, or of a copy of it
+     * @param folder the folder of the store, or of a copy of it
      */
     StoreLease(Terms.Guard guard, Folder folder, @Nullable ClassLoader loader) throws IOException {
         name = "store " + Long.toHexString(LogCursor.id(folder));
         leases = QuorumLeaseStoreProvider.open(guard.members(), guard.length(), loader);
     }
 
-    /** As it may be written down, without passwords. */
+    /** Returns the description of the quorum without passwords, so that it may be stored. */
     Terms.Guard guard() {
         return new Terms.Guard(leases.toString(), leases.length());
     }
 
     /**
-     * Takes it, and waits for that of a holder that has gone to run out. That can take two lengths: a member that has
-     * missed the last renewal counts from now.
+     * Acquires the lease, and waits for that of a dead holder to expire. That can take two lease lengths, because a
+     * member that missed the last renewal starts counting now.
      *
-     * @throws IOException if the holder keeps renewing it
+     * @throws IOException if the holder keeps renewing the lease
      */
     void take() throws IOException {
         long length = leases.length().toNanos();
@@ -65,7 +65,7 @@ final class StoreLease implements AutoCloseable {
         }
     }
 
-    /** False if another one has had it meanwhile. */
+    /** Renews the lease. Returns false if another process has held it meanwhile. */
     boolean renew() {
         long before = System.nanoTime();
         boolean renewed = leases.renew(name, token);
@@ -86,7 +86,7 @@ final class StoreLease implements AutoCloseable {
                 leases.release(name, held);
             }
         } catch (QuorumException unreachable) {
-            // It runs out.
+            // The lease expires by itself.
         }
     }
 }

@@ -20,10 +20,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks after one cargo at its site: finds lost and damaged objects, and deletes old generations once the current one
+ * Maintains one cargo at its site: detects lost and damaged objects, and deletes old generations once the current one
  * has been read back. Of the generations superseded within the grace period it keeps a bounded sample: the previous
- * one, the last of the previous run, and for each quarter of the period the first, and the first that ended a run. For
- * one thread.
+ * one, the last of the previous run, and for each quarter of the period the first, and the first that ended a run. Not
+ * thread-safe.
  */
 final class Sweeper {
     private static final int SAMPLES = 4;
@@ -183,7 +183,9 @@ final class Sweeper {
         return summaries.get(index);
     }
 
-    /** Indexes go first, so that none is offered without its data; oldest first, so that an erasure is not forgotten. */
+    /**
+     * Indexes go first, so that none is offered without its data; oldest first, so that an erasure is not forgotten.
+     */
     private void delete(List<ObjectName> obsolete) throws IOException {
         for (boolean indexes : List.of(true, false)) {
             Parallel.map(

@@ -14,14 +14,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may ship to a site. Each run of a program and each take-over begins a term, by creating the object {@code
- * term-TOKEN} with the next token. Reknit never deletes terms. If one expires or is damaged, its {@link
- * Heartbeat} stands in, and the names of its indexes still show its token.
+ * Fences the processes that ship to a site. Each run of an application and each takeover begins a term, by creating the
+ * object {@code term-TOKEN} with the next token. Reknit never deletes terms. If a term's object expires or is damaged,
+ * its {@link Heartbeat} replaces it, and the names of its indexes still show its token.
  *
- * <p>A site refuses nothing by itself, so both sides first write and then look. The first place ships, then looks for
- * the next term, and counts a shipment only if there is none. The second creates that term, then looks what was
- * shipped, and writes it down as its own first index. So it has all that the first has counted; and since the index of
- * the highest term is the one that holds, nobody reads what arrives later.
+ * <p>A site rejects no write by itself, so both sides write first and then read. The primary ships, then checks for the
+ * next term, and counts the shipment only if there is none. A standby that takes over creates that term, then reads the
+ * shipped state, and records it as its own first index. The standby therefore has everything that the primary counted.
+ * Later shipments are never read, because the index of the highest term wins.
  */
 final class Terms {
     private static final String TERM = "term-";
@@ -32,8 +32,8 @@ final class Terms {
     /**
      * One term.
      *
-     * @param claim drawn at random, and noted in the {@link Ticket} of the store that the term is of
-     * @param holder in words
+     * @param claim a random id, which is also recorded in the {@link Ticket} of the term's store
+     * @param holder a description of the process
      * @param guard the lease that the holder needs
      */
     record Term(long token, long claim, boolean isTakeover, String holder, Guard guard) {
@@ -68,7 +68,7 @@ final class Terms {
         }
     }
 
-    /** A quorum, by its members with commas between, and how long a lease in it lasts. */
+    /** A quorum, as its comma-separated members, and the length of its leases. */
     record Guard(String members, Duration length) {
         static final Guard NONE = new Guard("", Duration.ZERO);
 
@@ -122,7 +122,7 @@ final class Terms {
         return token == 0 ? null : Objects.requireNonNullElse(read(token), Term.lost(token));
     }
 
-    /** False if another one has that token. */
+    /** Begins a term. Returns false if another process already has that token. */
     boolean begin(Term term) throws IOException {
         if (!create(site, TERM + term.token, term.bytes())) {
             return false;
@@ -134,17 +134,17 @@ final class Terms {
         return true;
     }
 
-    /** Whether an object has these bytes now. A client that sends a request again may find its own. */
+    /** Creates an object, and returns whether it now has these bytes. A repeated request may find its own object. */
     static boolean create(Site site, String name, byte[] bytes) throws IOException {
         return site.create(name, bytes) || Arrays.equals(site.read(name), bytes);
     }
 
-    /** Notes for the first place up to which position a take-over has its log. */
+    /** Records the journal position up to which a takeover has the data, for the former primary. */
     void cut(long token, long position) throws IOException {
         boolean unused = site.create(CUT + token, Checksummed.write(out -> out.writeLong(position)));
     }
 
-    /** That position of the first take-over after a term; -1 if none was finished. */
+    /** Returns the position recorded by the first takeover after a term; -1 if none has finished. */
     long cutAfter(long token) throws IOException {
         Long next = tokens(site.list(), CUT).higher(token);
         byte[] bytes = next == null ? null : site.read(CUT + next);

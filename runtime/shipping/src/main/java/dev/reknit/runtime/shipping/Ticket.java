@@ -12,14 +12,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store knows of its right to ship, in a file of its folder. Backups and {@code reknit copy} leave it out, so
- * what they make does not pass for the store.
+ * A store's right to ship, stored in a file of its folder. Backups and {@code reknit copy} omit the file, so that a
+ * copy is not mistaken for the original.
  *
- * @param token of its last term; 0 if it never had one
- * @param site the address of the one that the term was at
- * @param claims of its last terms, and of those that it tried to begin, newest first
- * @param resumedAt where its log ended when it was first opened after that term; a site that has more is ahead of it
- * @param ending why it has ended for good; empty if it has not
+ * @param token the token of its last term; 0 if it never had one
+ * @param site the address of that term's site
+ * @param claims the claims of its last terms, including attempted ones, newest first
+ * @param resumedAt the end of its journal when it was first opened after that term; a site with more records is ahead
+ *     of it
+ * @param ending why the store has stopped permanently; empty if it has not
  */
 record Ticket(long token, String site, List<Long> claims, long resumedAt, String ending) {
     static final Ticket NONE = new Ticket(0, "", List.of(), Long.MAX_VALUE, "");

@@ -84,23 +84,25 @@ final class Upload {
         }
     }
 
-    /** Has the next index do without some objects. */
+    /** Makes the next index avoid some objects, whose contents are then sent again. */
     void replace(Set<String> lostObjects) {
         lost.addAll(lostObjects);
         uploaded.values().removeIf(each -> lostObjects.contains(each.object()));
     }
 
-    /** Has files compared again, because they may have changed other than by growing. */
+    /** Makes the next shipment compare some files again, because they may have changed other than by growing. */
     void distrust(Predicate<String> names) {
         compared.removeIf(names);
     }
 
-    /** Has the files that a failed shipment did not deliver verified again, since it may be long until the next. */
+    /**
+     * Makes the next shipment verify the files that a failed one did not deliver, since much time may pass until then.
+     */
     void distrustUnsent() {
         compared.retainAll(sent.keySet());
     }
 
-    /** Has the next index leave no trace of erased records and deleted files at the site. */
+    /** Makes the next index drop every trace of erased records and deleted files from the site. */
     void erased() {
         distrust(StoreLayout::isSegment);
         uploaded.clear();

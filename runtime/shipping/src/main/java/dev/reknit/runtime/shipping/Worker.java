@@ -11,8 +11,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * A thread that does one job in rounds: after each pause, and when it is asked to. A round that has failed is made again
- * soon, but not at once. Pauses are in real time, as the work is.
+ * A thread that runs one job repeatedly: after each pause, and on request. A failed round is retried with backoff.
+ * Pauses use real time, because the work does.
  */
 final class Worker {
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -36,9 +36,9 @@ final class Worker {
     }
 
     /**
-     * Creates one that is not started.
+     * Creates an unstarted worker.
      *
-     * @param failures is told the first of each series
+     * @param failures receives the first failure of each series
      */
     Worker(String name, Duration pause, Job job, Consumer<Throwable> failures) {
         this.thread = IoThread.create(name, this::run);
@@ -51,20 +51,20 @@ final class Worker {
         thread.start();
     }
 
-    /** Has a round begin after this call. */
+    /** Requests a round that begins after this call. */
     void wake() {
         asked = true;
         LockSupport.unpark(thread);
     }
 
-    /** The same; completes with whether that round succeeded. */
+    /** Like {@link #wake}. The result completes with whether that round succeeded. */
     CompletableFuture<Boolean> round() {
         CompletableFuture<Boolean> round = next;
         wake();
         return round;
     }
 
-    /** Completes when the round that is under way is over. */
+    /** Stops the worker. The result completes when the running round has ended. */
     CompletableFuture<Boolean> stop() {
         stopped = true;
         wake();
@@ -87,7 +87,7 @@ final class Worker {
                 }
                 retryNanos = Math.min(LONGEST_RETRY_NANOS, Math.max(FIRST_RETRY_NANOS, 2 * retryNanos));
                 if (e instanceof StoreCorruptException) {
-                    // Damage lasts, and finding it again may read the whole store.
+                    // Damage is persistent, and detecting it again may read the whole store.
                     retryNanos += DAMAGE_BACKOFF * (System.nanoTime() - began);
                 }
             }
