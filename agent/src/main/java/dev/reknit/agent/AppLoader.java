@@ -20,10 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the agent knows of one of the application's class loaders, which it does not keep from being
- * collected. Safe for use by several threads.
- */
+/** The agent's state for one application class loader, which it holds weakly. Thread-safe. */
 final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope {
     private final WeakReference<ClassLoader> loader;
     private final ClassIndex index = new ClassIndex(this);
@@ -48,7 +45,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         this.ownership = new TrackingDecisions(index, this);
     }
 
-    /** What weaves its classes, with the rules for them. */
+    /** Returns the weaver for this loader, with its rules. */
     Weaver weaver() {
         Weaver known = weaver;
         return known != null ? known : makeWeaver();
@@ -86,8 +83,8 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     }
 
     /**
-     * The system class loader has what no class loader of the JDK has. Of others nothing is known but that
-     * classes from one place are defined by the same one.
+     * Any class that the JDK's loaders lack belongs to the system loader. For another loader, it is only known that
+     * classes from the same location are defined by the same loader.
      */
     @Override
     public boolean isOwn(String name, String heir) {
@@ -117,31 +114,31 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return text.endsWith(name.concat(".class")) ? text.substring(0, text.length() - name.length() - 6) : null;
     }
 
-    /** Whether objects of a class that a durable one does not know by name may be made from what a store has. */
+    /** Returns whether recovery may instantiate a class that the durable class does not name. */
     boolean mayBeMade(String name, Set<String> known) {
         return ownership.mayBeMade(name, known);
     }
 
-    /** Takes note of a class that is loaded as it is. */
+    /** Records that a class is loaded unchanged. */
     void letPass(String name) {
         ownership.letPass(name);
     }
 
-    /** The class files that it sees. */
+    /** Returns the index of the class files that this loader sees. */
     ClassIndex index() {
         return index;
     }
 
     /**
-     * Whether a class or one of its superclasses bears an annotation of Reknit's.
+     * Returns whether a class or one of its supertypes has an annotation of Reknit that subclasses inherit.
      *
-     * @param domain of a subclass: it is looked for first where that comes from
+     * @param domain that of a subclass, whose location is searched first
      */
     boolean passesOnAnnotations(String name, @Nullable ProtectionDomain domain) {
         return index.passesOnAnnotations(name, near(domain));
     }
 
-    /** The class files beside a class, in what it comes from; read without the class loader. */
+    /** Returns the class files in the location of a class, which are read without the class loader. */
     ClassIndex.ClassFiles near(@Nullable ProtectionDomain domain) {
         return new Nearby(this, domain);
     }
@@ -157,7 +154,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     }
 
     private Place place(URL location) {
-        // By text, since a URL may ask the network whether it equals another.
+        // A string, because URL.equals may query DNS.
         String key = location.toString();
         Place known = places.get(key);
         if (known == null) {
@@ -195,7 +192,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return from == null ? List.of() : ClassIndex.resources(from, path);
     }
 
-    /** Remembers that a class got new members when it was loaded: it needs the same ones ever after. */
+    /** Records that a class got new members when it was loaded. Every retransformation must keep them. */
     void wovenAtLoad(String name) {
         wovenAtLoad.add(name);
     }
@@ -205,7 +202,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return wovenAtLoad.contains(name);
     }
 
-    /** Whether its classes, woven, would find this very runtime and these very annotations. */
+    /** Returns whether woven classes of this loader would link to the agent's own runtime and annotations. */
     boolean seesRuntime() {
         Boolean known = seesRuntime;
         if (known == null) {

@@ -22,7 +22,7 @@ final class AppLoaders implements LaterClasses.Judge {
         this.options = options;
     }
 
-    /** Lets classes be tracked from now on, since all that were loaded before are known to be. */
+    /** Enables tracking, once all classes that were loaded earlier have been recorded. */
     void startTracking() {
         tracking = options.tracking();
     }
@@ -37,7 +37,7 @@ final class AppLoaders implements LaterClasses.Judge {
         return options.report() == null ? Weaver.standard().withoutHints() : Weaver.standard();
     }
 
-    /** Whether any class is ever tracked. */
+    /** Returns whether the options enable tracking. */
     boolean everTracks() {
         return options.tracking();
     }
@@ -61,10 +61,10 @@ final class AppLoaders implements LaterClasses.Judge {
     }
 
     /**
-     * Tells whether superclasses of a class pass on annotations.
+     * Returns a test of whether a supertype passes on annotations.
      *
-     * @param loader of the class
-     * @param domain of the class: superclasses are looked for first where it comes from
+     * @param loader that of the subclass
+     * @param domain that of the subclass, whose location is searched first
      */
     Predicate<String> parents(ClassLoader loader, @Nullable ProtectionDomain domain) {
         return new Parents(this, loader, domain);

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** What is left to do when the program ends: say what was not said yet, and write the weave report. */
+/** The shutdown hook: writes the weave report, and publishes the pending events. */
 final class Ending extends Thread {
     private final Outcome outcome;
     private final @Nullable WeaveReport report;

@@ -6,7 +6,7 @@ import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
 import org.jspecify.annotations.Nullable;
 
-/** The classes that were loaded before the agent came: has the JVM hand over those that concern it. */
+/** Retransforms the relevant classes among those that were loaded before the agent started. */
 final class LoadedClasses {
     private final Instrumentation jvm;
     private final Options options;
@@ -20,7 +20,9 @@ final class LoadedClasses {
         this.known = known;
     }
 
-    /** Class loaders find Reknit's classes at home, as those that are loaded later do. */
+    /**
+     * Makes the existing class loaders delegate Reknit's classes to the home loader, like those that are loaded later.
+     */
     void askHomeFirst() {
         for (Class<?> each : jvm.getAllLoadedClasses()) {
             if (isModifiable(each) && ClassLoader.class.isAssignableFrom(each)) {
@@ -30,9 +32,9 @@ final class LoadedClasses {
     }
 
     /**
-     * Classes that are loaded do not log what they change: nor do those that are loaded later and belong to them.
+     * Records the loaded classes as untracked, which also applies to their nestmates that are loaded later.
      *
-     * @return whether there are any of the application
+     * @return whether the system class loader has loaded any class of the application
      */
     boolean letPass() {
         ClassLoader application = ClassLoader.getSystemClassLoader();
@@ -50,9 +52,9 @@ final class LoadedClasses {
     }
 
     /**
-     * Weaves classes as far as a loaded class allows.
+     * Weaves the loaded classes, as far as that is possible without new members.
      *
-     * @param from of one class loader; null for all
+     * @param from their class loader; null for all
      */
     void weave(@Nullable ClassLoader from) {
         for (Class<?> each : jvm.getAllLoadedClasses()) {
@@ -91,7 +93,7 @@ final class LoadedClasses {
         }
     }
 
-    /** One at a time, so that one that the JVM does not take leaves the others in peace. */
+    /** Retransforms one class at a time, so that a rejected one does not affect the others. */
     private void handOver(Class<?> type) {
         try {
             jvm.retransformClasses(type);

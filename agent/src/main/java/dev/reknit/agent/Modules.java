@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets woven classes in named modules reach the runtime, and the runtime the members of
- * classes there: handlers that it creates, state that it restores.
+ * Lets woven classes in named modules read the runtime, and opens their packages to it, so that it can create handlers
+ * and restore state.
  */
 final class Modules {
     private final Instrumentation jvm;
@@ -26,7 +26,7 @@ final class Modules {
         this.runtime = runtime();
     }
 
-    /** One unnamed module, unless the program has modules of Reknit's on its module path. */
+    /** Returns the runtime's modules: one unnamed module, unless Reknit is on the module path. */
     private static Set<Module> runtime() {
         Module policies = Gate.class.getModule();
         if (!policies.isNamed()) {
@@ -42,7 +42,7 @@ final class Modules {
         return parts;
     }
 
-    /** Lets the agent see what modules of Reknit's export to nobody else. */
+    /** Exports all packages of Reknit's named modules to the agent. */
     static void letIn(Instrumentation jvm) {
         Module agent = Modules.class.getModule();
         for (Module each : runtime()) {
@@ -56,7 +56,7 @@ final class Modules {
         }
     }
 
-    /** Connects a module with the runtime; without effect for one that is connected, or unnamed. */
+    /** Connects a module with the runtime. Has no effect if it is unnamed or already connected. */
     void connect(@Nullable Module module) {
         if (module == null || !module.isNamed() || runtime.contains(module) || !jvm.isModifiableModule(module)) {
             return;

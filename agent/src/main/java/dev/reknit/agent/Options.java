@@ -11,17 +11,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the agent was told: {@code key=value,key=value} on the command line, else system properties
- * {@code reknit.agent.key}. What it was told wrongly is in {@link #mistakes} and otherwise left out.
+ * The agent's options: {@code key=value,key=value} on the command line, or else the system properties
+ * {@code reknit.agent.key}. Invalid options are ignored, and listed in {@link #mistakes}.
  *
  * @param log where events go
  * @param include patterns of class names; empty for all
- * @param exclude patterns of class names that are left as they are, even if included
- * @param rules files of rules, before those that are looked for
- * @param tracking whether classes log what checkpointed calls change
- * @param report the file to write a weave report to when the program ends; null for none
+ * @param exclude patterns of class names that are not woven, even if they are included
+ * @param rules rule files, which precede those that the agent finds by itself
+ * @param tracking whether classes record the changes of checkpointed calls in the undo log
+ * @param report the file for the weave report, which is written at exit; null for none
  * @param scan class folders that are searched for state classes before the first of their classes loads
- * @param mistakes a line for each
+ * @param mistakes one message for each invalid option
  */
 record Options(
         LogMode log,
@@ -60,7 +60,7 @@ record Options(
         return options.build();
     }
 
-    /** Whether a class is to be looked at; asked with its name, with dots or slashes. */
+    /** Returns whether a class is included and not excluded. Its name may have dots or slashes. */
     boolean covers(String name) {
         if (include.isEmpty() && exclude.isEmpty()) {
             return true;
@@ -69,7 +69,7 @@ record Options(
         return (include.isEmpty() || fitsAny(include, name)) && !excluded;
     }
 
-    /** All are asked, so that each is known to be of use. */
+    /** Tests every pattern, so that each one that matches is recorded as used. */
     private static boolean fitsAny(List<ClassNamePattern> patterns, String name) {
         boolean fits = false;
         for (ClassNamePattern each : patterns) {
@@ -78,7 +78,7 @@ record Options(
         return fits;
     }
 
-    /** The patterns that no class has fitted so far. */
+    /** Returns the patterns that have matched no class so far. */
     List<String> unmatched() {
         List<String> found = new ArrayList<>();
         for (ClassNamePattern each : include) {

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what became of classes: in the log, in the weave report if one is wanted, and to whoever attaches
- * the agent. Safe for use by several threads.
+ * Reports the result of weaving each class: to the log, to the weave report if there is one, and to the command that
+ * attaches the agent. Thread-safe.
  */
 final class Outcome {
     private final ApplicationLog applicationLog;
@@ -25,10 +25,10 @@ final class Outcome {
     private @Nullable List<String> lines;
 
     /**
-     * Creates a record of outcomes.
+     * Creates a reporter.
      *
-     * @param rules is told which of them selected a method
-     * @param report is told of each class that has a guard or a problem; null if nobody will read it
+     * @param report receives each class that has a guard or a problem; null for none
+     * @param rules records which rules have selected a method
      */
     Outcome(ApplicationLog applicationLog, @Nullable WeaveReport report, RuleFiles rules, Options options) {
         this.options = options;
@@ -38,12 +38,12 @@ final class Outcome {
         this.report = report;
     }
 
-    /** A class that concerns Reknit is being loaded, so events may follow. */
+    /** Connects the application log, because a class that may publish events is being loaded. */
     void begin() {
         applicationLog.listen();
     }
 
-    /** A class was looked at. */
+    /** Reports the problems of a class, and records its matched rules. */
     void seen(ClassLoader loader, Weaving weaving) {
         if (report != null) {
             report.add(weaving.report());
@@ -60,7 +60,10 @@ final class Outcome {
         }
     }
 
-    /** Of warnings, those about rules are logged, since a rule is not beside the code that it is about; and those of which nothing else would tell. */
+    /**
+     * Logs only some warnings: those about rules, which are not written beside the code that they affect, about
+     * annotations that were not applied, and about saved state.
+     */
     private void doubtful(ClassLoader loader, Problem problem, ClassReport of) {
         for (String each : of.rules()) {
             if (problem.message().startsWith(each.concat(": contradicts"))
@@ -88,7 +91,7 @@ final class Outcome {
                 || (annotation.startsWith("Checkpointed") && of.durable() != null);
     }
 
-    /** A class was woven. */
+    /** Reports that a class was woven. */
     void woven(ClassLoader loader, ClassReport woven) {
         log.woven(loader, woven.className(), woven.guards().size());
         if (isCollecting()) {
@@ -98,13 +101,13 @@ final class Outcome {
         }
     }
 
-    /** A class, or a member of it, stays as it was. */
+    /** Reports that a class or member was not woven. */
     void refused(ClassLoader loader, String className, String reason) {
         log.refused(loader, className, reason);
         line("not woven  " + (reason.startsWith(className) ? reason : className + ": " + reason));
     }
 
-    /** The application uses SLF4J. */
+    /** Records that the application uses SLF4J. */
     void slf4jUsed() {
         log.slf4jUsed();
     }
@@ -119,19 +122,19 @@ final class Outcome {
         }
     }
 
-    /** Collects lines about classes from now on. */
+    /** Starts collecting a line for each class. */
     synchronized void collectLines() {
         lines = new ArrayList<>();
     }
 
-    /** The lines collected; no more are from now on. */
+    /** Stops collecting, and returns the lines. */
     synchronized List<String> lines() {
         List<String> collected = lines == null ? List.of() : lines;
         lines = null;
         return collected;
     }
 
-    /** Publishes what is still to be said; to be called when the program ends. */
+    /** Reports unused patterns and rules, and publishes the pending events. Called at exit. */
     void end() {
         for (String each : options.unmatched()) {
             log.ruleWithoutEffect(

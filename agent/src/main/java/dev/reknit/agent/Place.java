@@ -14,9 +14,8 @@ import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A jar or a folder from which a class loader takes classes, read without the class loader, whose own
- * way to a class file is by URL and takes ten times as long. A jar is open as long as this object
- * is in use, as it is in the class loader. Safe for use by several threads.
+ * A jar or folder of a class loader, read directly. The loader's own lookup goes through a URL and takes ten times as
+ * long. A jar stays open while this object is reachable, as it does in the loader. Thread-safe.
  */
 final class Place {
     private static final Place NOWHERE = new Place(null, null);
@@ -29,7 +28,7 @@ final class Place {
         this.jar = jar;
     }
 
-    /** The place of a location; one without classes if it is neither a folder nor a jar of the file system. */
+    /** Opens a location. The result is empty if that is neither a folder nor a jar in the file system. */
     static Place at(URL location) {
         if (!location.getProtocol().equals("file")) {
             return NOWHERE;

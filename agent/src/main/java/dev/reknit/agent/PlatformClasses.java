@@ -7,11 +7,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Classes of the JDK: left alone, unless a rule names their package in {@code within}, and the runtime does not stand on
- * them itself. Safe for use by several threads.
+ * The classes of the JDK. They are woven only if a rule names their package in {@code within}, and the runtime itself
+ * does not depend on them. Thread-safe.
  */
 final class PlatformClasses {
-    /** What the runtime and the weaver are made of: a guard there would guard itself. */
+    /** The modules that the runtime and the weaver use, where a guard would recurse. */
     private static final Set<String> OWN_GROUND =
             Set.of("java.base", "java.management", "java.instrument", "java.logging", "jdk.jfr", "jdk.internal.vm.ci");
 
@@ -21,9 +21,9 @@ final class PlatformClasses {
     private final Weaver weaver;
 
     /**
-     * Creates the view of some rules.
+     * Selects the rules that name JDK packages.
      *
-     * @param seesRuntime whether classes of the platform find the runtime
+     * @param seesRuntime whether JDK classes can link to the runtime
      */
     PlatformClasses(RuleBook all, boolean seesRuntime) {
         RuleBook book = all.ofPlatform();
@@ -37,7 +37,7 @@ final class PlatformClasses {
         return anyNamed && weaver.mayConcern(classFile, superclass -> false);
     }
 
-    /** Why no class of a module is woven; null if they are. */
+    /** Returns why the classes of a module cannot be woven; null if they can. */
     @Nullable
     String refusal(@Nullable Module module) {
         if (!seesRuntime) {

@@ -8,13 +8,13 @@ import java.util.jar.JarFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the JVM calls when the agent is named on the command line, or attached. It chooses the home of
- * everything else and starts it there; it is the only class of Reknit that has been loaded until then.
+ * The entry point of the agent, at start-up or when it is attached. It chooses the class loader for the rest of Reknit,
+ * called the <i>home</i>, and starts the agent there. No other class of Reknit is loaded before.
  *
- * <p>The home is the bootstrap loader, which every class loader asks. It cannot be where the
- * application's own class loader has classes of Reknit that it does not take from there: packages of a named
- * module, or, when attaching, classes that it has loaded. Two copies of an annotation are two annotations, so
- * then the home is the system class loader, to which the JVM has added this jar.
+ * <p>The home is the bootstrap loader, to which every class loader delegates. That is impossible if the system class
+ * loader already has its own classes of Reknit: in a named module, or loaded before attaching. Two copies of an
+ * annotation would be different types, so the home is then the system class loader, to which the JVM has added this
+ * jar.
  */
 public final class ReknitAgent {
     private static boolean started;
@@ -31,8 +31,8 @@ public final class ReknitAgent {
         start(arguments, jvm, true);
     }
 
-    // No lambdas, streams or joined strings on this way: their first use costs a program's start tens of milliseconds.
-    @SuppressWarnings("CatchAndPrintStackTrace") // there is no log yet, and the program goes on
+    // No lambdas, streams or string concatenation on this path: their first use adds tens of milliseconds to start-up.
+    @SuppressWarnings("CatchAndPrintStackTrace") // there is no log yet, and the application continues
     private static synchronized void start(@Nullable String arguments, Instrumentation jvm, boolean attached) {
         try {
             if (!started && !systemLoaderHasReknit(jvm, attached)) {

@@ -23,9 +23,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of rules: those that the agent was told of and {@code reknit.rules} in the working folder, for all classes; and
- * those on the class path of each class loader, for its own. Each is read once. A file with an error has no rules, and what
- * is wrong is on the error stream. Safe for use by several threads.
+ * The rule files. Those in the options and {@code reknit.rules} in the working directory apply to all classes; those on
+ * a loader's class path apply to its classes. Each is read once. A file with an error is ignored, and reported on
+ * stderr. Thread-safe.
  */
 final class RuleFiles {
     private final List<RuleFile> everywhere = new ArrayList<>();
@@ -34,7 +34,7 @@ final class RuleFiles {
     private final Set<Thread> reading = ConcurrentHashMap.newKeySet();
     private final Set<String> matched = ConcurrentHashMap.newKeySet();
 
-    /** Reads the files that are for all classes. */
+    /** Reads the files that apply to all classes. */
     // Plain code: see ReknitAgent.
     RuleFiles(List<Path> told) {
         for (Path each : told) {
@@ -70,14 +70,14 @@ final class RuleFiles {
         ErrorStream.print(RuntimeCode.AGENT_RULES_INVALID.with(mistake));
     }
 
-    /** The rules for classes of the platform, that no class path of the application is for. */
+    /** Returns the rules that apply to all classes, including those of the JDK. */
     RuleBook everywhere() {
         return everywhereBook;
     }
 
     /**
-     * The rules for the classes of a loader. Null if they cannot be told yet, since this very thread is asking the loader for
-     * its files.
+     * Returns the rules for the classes of a loader; null if this thread is already searching that loader for rule
+     * files.
      */
     @Nullable
     RuleBook of(ClassLoader loader) {
@@ -99,7 +99,7 @@ final class RuleFiles {
     }
 
     private RuleFile onClassPath(URL place) throws IOException {
-        String key = place.toString(); // a URL may ask the network whether it equals another
+        String key = place.toString(); // URL.equals may query DNS
         RuleFile known = onClassPaths.get(key);
         if (known == null) {
             URLConnection connection = place.openConnection();
@@ -113,18 +113,18 @@ final class RuleFiles {
         return known;
     }
 
-    /** {@code billing.jar/reknit.rules}: the jar or folder that it is in, without where that is. */
+    /** Returns the file's name with that of its jar or folder, such as {@code billing.jar/reknit.rules}. */
     private static String name(String place) {
         String[] parts = place.replace("!", "").split("/");
         return parts.length < 2 ? place : parts[parts.length - 2].concat("/").concat(parts[parts.length - 1]);
     }
 
-    /** Takes note of the rules that selected a method. */
+    /** Records the rules that have selected a method. */
     void matched(Collection<String> places) {
         matched.addAll(places);
     }
 
-    /** A warning for each rule that selected none so far, in the order of their places. */
+    /** Returns a warning for each rule that has selected no method so far, sorted by location. */
     List<Problem> unmatched() {
         if (everywhere.isEmpty() && onClassPaths.isEmpty()) {
             return List.of();

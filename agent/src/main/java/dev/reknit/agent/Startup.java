@@ -11,9 +11,12 @@ import dev.reknit.weaver.report.WeaveReport;
 import java.lang.instrument.Instrumentation;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the agent together, in the home that {@link ReknitAgent} chose. Public because that class has another loader. */
+/**
+ * Assembles the agent, in the class loader that {@link ReknitAgent} has chosen. Public because that class has another
+ * loader.
+ */
 public final class Startup {
-    /** The system property in which a JVM says what became of attaching the agent to it. */
+    /** The system property in which the target JVM reports the result of attaching. */
     public static final String ATTACHED = "reknit.agent.attached";
 
     private static boolean installed;
@@ -25,7 +28,7 @@ public final class Startup {
         return installed;
     }
 
-    /** Starts the agent; a second time, says that it runs already. */
+    /** Starts the agent, or reports that it is already running. */
     // Plain code: see ReknitAgent.
     public static synchronized void start(@Nullable String arguments, Instrumentation jvm, boolean attached) {
         if (installed) {
@@ -59,7 +62,7 @@ public final class Startup {
             loaded.weave(null);
             System.setProperty(ATTACHED, String.join("\n", outcome.lines()));
         } else if (before) {
-            loaded.weave(ClassLoader.getSystemClassLoader()); // By another agent, which came first.
+            loaded.weave(ClassLoader.getSystemClassLoader()); // Another agent has loaded them.
         }
     }
 }

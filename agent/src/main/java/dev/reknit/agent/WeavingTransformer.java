@@ -10,16 +10,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Weaves classes while the JVM loads them. Whatever goes wrong, the class is loaded as it was and the
- * log says why. Safe for use by several threads.
+ * Weaves classes as the JVM loads them. After any failure, the class is loaded unchanged and the reason is logged.
+ * Thread-safe.
  *
- * <p>Most classes are done with after a look at their raw bytes, and a question about the class that they
- * extend: as its class file and not as a class, for it may not be loaded yet. Little is loaded from within a
- * transformation, and none of it by the class loader that is busy, but once per class loader with woven
- * classes, to see that they will find the runtime.
+ * <p>For most classes, it only scans the constant pool and checks the supertypes. It reads those as class files,
+ * because they may not be loaded yet. A transformation loads few classes, and none through the loader that is busy,
+ * except once per loader, to check that its woven classes will find the runtime.
  */
 final class WeavingTransformer implements ClassFileTransformer {
-    /** What reflection makes, each with a class loader of its own, which nobody need ask for rules. */
+    /** Reflection's generated accessors. Each has its own class loader, which need not be searched for rules. */
     private static final String ACCESSORS = "jdk/internal/reflect/";
 
     private static final ClassLoader PLATFORM = ClassLoader.getPlatformClassLoader();
@@ -31,7 +30,7 @@ final class WeavingTransformer implements ClassFileTransformer {
     private final AppLoaders known;
     private final PlatformClasses platform;
 
-    /** Whether the agent came when the program was running. */
+    /** Whether the agent was attached to a running JVM. */
     private final boolean attached;
 
     WeavingTransformer(
@@ -51,13 +50,13 @@ final class WeavingTransformer implements ClassFileTransformer {
         this.known = known;
     }
 
-    /** Whether a class of a loader may ever be changed. */
+    /** Returns whether a loader belongs to the application rather than to the JDK. */
     static boolean isApplication(@Nullable ClassLoader loader) {
         return loader != null && loader != PLATFORM;
     }
 
     @Override
-    @SuppressWarnings("NullAway") // the JVM takes null for a class that stays as it is
+    @SuppressWarnings("NullAway") // null tells the JVM that the class is unchanged
     public byte @Nullable [] transform(
             @Nullable Module module,
             @Nullable ClassLoader loader,
@@ -108,7 +107,7 @@ final class WeavingTransformer implements ClassFileTransformer {
     }
 
     private byte @Nullable [] weavePlatform(@Nullable Module module, String name, boolean loaded, byte[] classFile) {
-        ClassLoader audience = ClassLoader.getSystemClassLoader(); // whose log it is
+        ClassLoader audience = ClassLoader.getSystemClassLoader(); // selects the log
         String refusal = platform.refusal(module);
         if (refusal != null) {
             String what = module == null ? name.replace('/', '.') : module.getName(); // one line for all its classes
@@ -149,7 +148,7 @@ final class WeavingTransformer implements ClassFileTransformer {
             System.err.println("reknit: ERROR weaver failed, class loaded unwoven code=AGENT_WEAVER_FAILED class="
                     .concat(name.replace('/', '.')));
         } catch (Throwable unsaid) {
-            // There is nothing left to say it with, and the class is to be loaded.
+            // No means of reporting is left, and the class must still be loaded.
         }
     }
 

@@ -1,7 +1,7 @@
 /**
- * Weaves classes while a program loads them. Start reading at {@link dev.reknit.agent.ReknitAgent}, which
- * the JVM calls; {@link dev.reknit.agent.WeavingTransformer} is what it installs, {@code log} brings
- * events to the application's log, and {@code command} is what {@code java -jar} runs.
+ * Weaves classes while an application loads them. Start reading at {@link dev.reknit.agent.ReknitAgent}, which the JVM
+ * calls, and which installs {@link dev.reknit.agent.WeavingTransformer}. The package {@code log} passes events to the
+ * application log, and {@code command} implements {@code java -jar}.
  */
 @NullMarked
 package dev.reknit.agent;

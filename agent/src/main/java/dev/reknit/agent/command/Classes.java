@@ -18,7 +18,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The class files in folders and jars. A jar's classes may be below its root, as an executable or web archive has them. */
+/**
+ * The class files in folders and jars. A jar may have its classes in a subfolder, as executable jars and web archives
+ * do.
+ */
 final class Classes implements AutoCloseable {
     private static final List<String> ROOTS = List.of("", "BOOT-INF/classes/", "WEB-INF/classes/");
 
@@ -61,7 +64,7 @@ final class Classes implements AutoCloseable {
         }
     }
 
-    /** The class files that may concern a weaver, after it has seen them all. */
+    /** Surveys all class files, and returns those that may concern the weaver. */
     List<byte[]> concerning(Weaver weaver, ClassIndex index) throws IOException {
         Survey survey = weaver.survey(index);
         if (survey != null) {
@@ -89,7 +92,7 @@ final class Classes implements AutoCloseable {
         }
     }
 
-    /** The files of rules among these classes. */
+    /** Returns the rule files in these folders and jars. */
     List<RuleFile> rules() throws IOException {
         List<RuleFile> found = new ArrayList<>();
         for (Path root : roots) {

@@ -25,11 +25,11 @@ import picocli.CommandLine.IVersionProvider;
             "2:wrong arguments, or a file that cannot be read"
         })
 public final class Main {
-    /** Done. */
+    /** The exit code for success. */
     static final int DONE = 0;
-    /** Carried out, but not well. */
+    /** The exit code of a command that ran, and failed or found errors. */
     static final int FAILED = 1;
-    /** Not carried out. */
+    /** The exit code for invalid usage. */
     static final int WRONG_USE = CommandLine.ExitCode.USAGE;
 
     private Main() {}

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code report}: what weaving would do to classes, without doing it. */
+/** {@code report}: prints what weaving would do, without changing any class. */
 @Command(
         name = "report",
         description = "Prints the weave report: each guarded member with its policies, and each problem.",

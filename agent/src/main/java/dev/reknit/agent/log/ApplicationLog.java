@@ -13,9 +13,9 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes each event to the log of the class loader that it happened in, and one of no class loader, such as a
- * change of the configuration, to the logs of all in which events have happened. A log lives as long as a class
- * that used it, and keeps no class loader from being collected.
+ * Writes each event to the log of its class loader. An event without one, such as a change of the configuration, goes
+ * to the logs of all loaders that have had events. A log lives as long as a class that used it, and does not retain its
+ * class loader.
  */
 public final class ApplicationLog implements Listener {
     private final Map<ClassLoader, WeakReference<LoaderLog>> byLoader = new WeakHashMap<>();
@@ -34,9 +34,9 @@ public final class ApplicationLog implements Listener {
         this.mode = mode;
     }
 
-    /** Listens from now on, except where the runtime reaches SLF4J without help. */
+    /** Subscribes to the runtime's events, unless the runtime sees SLF4J itself. */
     public synchronized void listen() {
-        // That of a runtime without SLF4J; here the application's is looked for.
+        // The runtime's fallback without SLF4J. This class finds the application's SLF4J instead.
         Environment.system().remove(ErrorStream.INSTANCE);
         if (listens || isOff()) {
             return;
@@ -60,12 +60,12 @@ public final class ApplicationLog implements Listener {
         of(event).forEach(log -> log.on(event));
     }
 
-    /** Whether an event goes to an SLF4J; found out without waking it. */
+    /** Returns whether an event goes to SLF4J, without initializing it. */
     boolean reachesSlf4j(Event event) {
         return of(event).stream().anyMatch(LoaderLog::seesSlf4j);
     }
 
-    /** Whether an event would be written if it came now; this wakes SLF4J. */
+    /** Returns whether an event would be written now. This initializes SLF4J. */
     boolean takes(Event event) {
         return of(event).stream().anyMatch(log -> log.takes(event));
     }
@@ -78,7 +78,7 @@ public final class ApplicationLog implements Listener {
         return loader == null ? all() : List.of(of(loader));
     }
 
-    /** One log for each SLF4J, or none but the error stream. */
+    /** Returns one log for each copy of SLF4J, or stderr if there is none. */
     private Collection<LoaderLog> all() {
         Map<String, LoaderLog> bySlf4j = new HashMap<>();
         synchronized (byLoader) {

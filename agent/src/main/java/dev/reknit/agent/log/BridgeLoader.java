@@ -8,9 +8,9 @@ import java.lang.reflect.Modifier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A class loader between the runtime, which may not see any SLF4J, and an application's class loader, which
- * may not see the runtime. It defines the classes that link to SLF4J, with those that only they can reach, for
- * itself; other classes of Reknit are the runtime's, all others the application's.
+ * A class loader that bridges the runtime, which may not see SLF4J, and an application's loader, which may not see the
+ * runtime. It defines its own copies of the classes that link to SLF4J and of their package-private helpers. It takes
+ * Reknit's other classes from the runtime, and all others from the application.
  */
 final class BridgeLoader extends ClassLoader {
     private static final String EVENTS = Event.class.getPackageName() + '.';

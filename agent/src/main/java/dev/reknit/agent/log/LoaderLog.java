@@ -6,7 +6,7 @@ import dev.reknit.runtime.event.RuntimeCode;
 import java.net.URL;
 import org.jspecify.annotations.Nullable;
 
-/** The log of the classes of one class loader: its SLF4J, or the error stream if it sees none that will do. */
+/** The log of one class loader: its SLF4J, or stderr if it has no usable one. */
 final class LoaderLog implements Sink {
     private final @Nullable ClassLoader loader;
     private final @Nullable String slf4j;
@@ -18,13 +18,13 @@ final class LoaderLog implements Sink {
         this.slf4j = found == null ? null : found.toString();
     }
 
-    /** Where the SLF4J is that the class loader has. */
+    /** Returns the location of the loader's SLF4J; null if it has none. */
     @Nullable
     String slf4j() {
         return slf4j;
     }
 
-    /** Whether the class loader has an SLF4J; found out without waking it. */
+    /** Returns whether the loader has SLF4J, without initializing it. */
     boolean seesSlf4j() {
         return slf4j != null;
     }

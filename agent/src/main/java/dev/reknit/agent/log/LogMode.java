@@ -6,6 +6,6 @@ public enum LogMode {
     ON,
     /** To the application's log, and all of them to the error stream. */
     DEBUG,
-    /** Nowhere that the agent has a hand in. */
+    /** The agent adds no log. */
     OFF
 }

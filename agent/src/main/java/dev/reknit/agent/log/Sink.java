@@ -3,8 +3,8 @@ package dev.reknit.agent.log;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Listener;
 
-/** Where the events of one class loader's classes go. */
+/** The destination of one class loader's events. */
 public interface Sink extends Listener {
-    /** Whether an event would be written if it came now. */
+    /** Returns whether an event would be written now. */
     boolean takes(Event event);
 }

@@ -3,7 +3,7 @@ package dev.reknit.agent.log;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Slf4jListener;
 
-/** Writes to an application's SLF4J. Defined anew for each class loader that sees one, by {@link BridgeLoader}. */
+/** Writes to an application's SLF4J. {@link BridgeLoader} defines this class again for each loader that has one. */
 public final class Slf4jSink implements Sink {
     private final Slf4jListener lines = new Slf4jListener();
 

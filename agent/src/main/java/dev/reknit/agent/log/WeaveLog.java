@@ -12,10 +12,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes what happens to classes while they are loaded, later: when the application has started its
- * own log. Waking SLF4J in the midst of loading a class, or before Spring Boot has set it up, would
- * change how the application logs. An event waits until the application has used SLF4J, and an error until the
- * log takes errors; half a minute at most, or until the program ends. Safe for use by several threads.
+ * Delays the events of weaving until the application has started its log. Initializing SLF4J while a class loads, or
+ * before Spring Boot has configured it, would change how the application logs. An event waits until the application has
+ * used SLF4J, and a warning or error also until the log accepts it; at most for half a minute, or until exit.
+ * Thread-safe.
  */
 public final class WeaveLog {
     private static final long SETTLING_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -37,12 +37,12 @@ public final class WeaveLog {
 
     private record Waiting(Event event, long since) {}
 
-    /** Creates a log that asks another whether it takes events yet. */
+    /** Creates a queue that asks a log whether it accepts events yet. */
     public WeaveLog(ApplicationLog log) {
         this.log = log;
     }
 
-    /** Takes note that the application uses SLF4J. */
+    /** Records that the application uses SLF4J. */
     public void slf4jUsed() {
         if (!slf4jUsed) {
             slf4jUsedAt = System.nanoTime();
@@ -50,26 +50,26 @@ public final class WeaveLog {
         }
     }
 
-    /** A class was woven. */
+    /** Queues that a class was woven. */
     public void woven(ClassLoader loader, String className, int methods) {
         post(new Event.ClassWoven(loader, className, methods));
     }
 
-    /** A class, or a member, was left as it is; said once for each reason. */
+    /** Queues that a class or member was not woven, once for each reason. */
     public void refused(ClassLoader loader, String className, String reason) {
         if (refused.add(new Event.ClassRefused(null, className, reason))) {
             post(new Event.ClassRefused(loader, className, reason));
         }
     }
 
-    /** There is a warning about a class; said once for each reason. */
+    /** Queues a warning about a class, once for each reason. */
     public void doubtful(ClassLoader loader, String className, String reason) {
         if (refused.add(new Event.AnnotationDoubtful(null, className, reason))) {
             post(new Event.AnnotationDoubtful(loader, className, reason));
         }
     }
 
-    /** A rule has no effect, on a member or at all; said once for each reason. */
+    /** Queues that a rule has no effect, on a member or at all; once for each reason. */
     public void ruleWithoutEffect(@Nullable ClassLoader loader, String rule, String reason) {
         Event event = new Event.RuleWithoutEffect(loader, rule, reason);
         if (refused.add(new Event.RuleWithoutEffect(null, rule, reason))) {
@@ -105,7 +105,7 @@ public final class WeaveLog {
         }
     }
 
-    /** Publishes what still waits; to be called when the program ends. */
+    /** Publishes the pending events. Called at exit. */
     public void end() {
         ending = true;
         Thread thread;
@@ -132,7 +132,7 @@ public final class WeaveLog {
             while (!isDue(next)) {
                 LockSupport.parkNanos(GLANCE_NANOS);
             }
-            var unused = Thread.interrupted(); // by end(), and no business of the log's
+            var unused = Thread.interrupted(); // set by end(); the log must not see it
             if (slf4jUsed || isWarning(next.event()) || !ending) {
                 Environment.system().publish(next.event());
             }

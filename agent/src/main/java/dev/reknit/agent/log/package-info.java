@@ -1,7 +1,7 @@
 /**
- * Brings events to the log of the application they happened in. Start reading at {@link
- * dev.reknit.agent.log.ApplicationLog}; {@link dev.reknit.agent.log.WeaveLog} keeps what happens
- * before there is a log.
+ * Passes events to the log of the application in which they occurred. Start reading at
+ * {@link dev.reknit.agent.log.ApplicationLog}; {@link dev.reknit.agent.log.WeaveLog} holds events back until that log
+ * exists.
  */
 @NullMarked
 package dev.reknit.agent.log;

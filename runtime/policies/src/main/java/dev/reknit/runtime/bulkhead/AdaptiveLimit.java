@@ -3,15 +3,15 @@ package dev.reknit.runtime.bulkhead;
 import dev.reknit.runtime.time.Clock;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Has a {@link GradientLimit} told of attempts, and permits of the limit that it finds. Safe for use by several threads. */
+/** Feeds finished attempts to a {@link GradientLimit}, and applies its limit to the permits. Thread-safe. */
 final class AdaptiveLimit {
-    /** The beginning of an attempt that nobody noted. */
+    /** The start time of an attempt that was not timed. */
     static final long UNTIMED = StripedPermits.MOST_CELLS;
 
     private final Permits permits;
     private final Clock clock;
 
-    /** Who cannot have it at once lets an attempt go by uncounted: a mean does not need them all. */
+    /** A thread that cannot get it at once skips its sample; a mean does not need all of them. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final GradientLimit gradient;
@@ -33,13 +33,13 @@ final class AdaptiveLimit {
         }
     }
 
-    /** The time, as a ticket holds it: to 64 ns, and never one that means something else. */
+    /** Returns the current time for a ticket: in steps of 64 ns, and never a value with a special meaning. */
     long begun() {
         long time = clock.nanoTime() & -StripedPermits.MOST_CELLS;
         return time == 0 || time == UNTIMED || time == Long.MIN_VALUE ? time + 2 * UNTIMED : time;
     }
 
-    /** An attempt ends, which still has its permit. */
+    /** Records a finished attempt, before its permit is released. */
     void ended(long begun, boolean failed) {
         if (begun == UNTIMED || !lock.tryLock()) {
             return;

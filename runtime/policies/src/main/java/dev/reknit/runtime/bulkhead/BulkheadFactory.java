@@ -6,9 +6,9 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
 
-/** The service that makes bulkheads. */
+/** Creates bulkhead policies. */
 public final class BulkheadFactory implements PolicyFactory<Bulkhead> {
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by reflection. */
     public BulkheadFactory() {}
 
     @Override

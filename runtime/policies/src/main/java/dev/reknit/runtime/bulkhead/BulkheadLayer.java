@@ -9,7 +9,7 @@ import dev.reknit.runtime.time.Clock;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The permits of one call, one for each attempt. */
+/** Acquires and releases a permit for each attempt of one call. */
 final class BulkheadLayer implements Layer {
     private static final long NOTHING = Admission.QUIET;
 
@@ -20,10 +20,10 @@ final class BulkheadLayer implements Layer {
     /** Runs after each permit is released. */
     private final Runnable released;
 
-    /** For the permit that the attempt holds; {@link #NOTHING} if it holds none. */
+    /** The ticket of the attempt's permit; {@link #NOTHING} if it has none. */
     private long ticket;
 
-    /** What the attempt waits for, or has its permit from; null if neither. */
+    /** The attempt's entry in the queue, which also holds the permit once it is granted; null if it was not queued. */
     private @Nullable QueuedCall queued;
 
     /** When the attempt got its permit. */
@@ -144,12 +144,12 @@ final class BulkheadLayer implements Layer {
         return held;
     }
 
-    /** For the permit of an attempt that waited; {@link #NOTHING} if it waits no more without one. */
+    /** Returns the ticket of a queued attempt. If it is still waiting, removes it and returns {@link #NOTHING}. */
     private long granted(QueuedCall call) {
         if (call.leave()) {
             return NOTHING;
         }
-        // Taken note of late, but before anybody can ask for the numbers of a call that is over.
+        // Counted late, but before the call ends.
         accepted(call.grantedNanos() - waitsSinceNanos);
         sinceNanos = call.grantedNanos();
         return call.ticket();

@@ -2,7 +2,7 @@ package dev.reknit.runtime.bulkhead;
 
 import dev.reknit.runtime.Description;
 
-/** A bulkhead, to be looked at by JMX. */
+/** The JMX interface of a bulkhead. */
 @Description("A bulkhead")
 public interface BulkheadMXBean {
     @Description("Current limit on concurrent attempts")

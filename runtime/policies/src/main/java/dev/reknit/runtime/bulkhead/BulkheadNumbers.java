@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The numbers of a {@link Bulkhead} as written, and the rules which of them are allowed. The runtime takes them
- * from the annotation, the weaver from the class file; both ask here.
+ * The numeric attributes of a {@link Bulkhead}, and their allowed ranges. The runtime fills it from the annotation and
+ * the weaver from the class file, so both apply the same rules.
  */
 public record BulkheadNumbers(int value, int waitingTaskQueue, long maxWait) {
     private static final int MOST = 1_000_000;

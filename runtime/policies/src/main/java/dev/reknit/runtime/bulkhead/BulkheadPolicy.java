@@ -21,7 +21,7 @@ import dev.reknit.runtime.time.Nanos;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Limits how many attempts run at a time. {@link Permits} are what is kept when the plan changes. */
+/** Limits the number of concurrent attempts. Its {@link Permits} outlive the plan. */
 final class BulkheadPolicy implements Policy {
     private final Bulkhead bulkhead;
     private final Guarded method;
@@ -119,7 +119,7 @@ final class BulkheadPolicy implements Policy {
         return meters;
     }
 
-    /** Has the thread wait for a permit, as far as it may. */
+    /** Blocks for a permit, up to {@code maxWait}. Returns its cell, or throws the rejection. */
     int park(Permits permits) {
         if (maxWaitNanos == 0) {
             throw rejection("that is the limit; raise value, or let calls wait by "
@@ -142,7 +142,7 @@ final class BulkheadPolicy implements Policy {
         return cell;
     }
 
-    /** Puts an attempt of a method that returns a stage into the queue. */
+    /** Queues an attempt of an asynchronous method. */
     QueuedCall queue(Permits permits) {
         QueuedCall waiter = new QueuedCall(permits, environment.scheduler(), environment.clock());
         if (!permits.enqueue(waiter, bulkhead.waitingTaskQueue())) {

@@ -15,11 +15,11 @@ final class ParkedCall implements Waiter {
     }
 
     /**
-     * Waits, in the queue; called by the thread that made this.
+     * Waits in the queue; call it on the thread that created this object.
      *
-     * @return where to give the permit back; {@link StripedPermits#NONE} if it took too long
-     * @throws InterruptedException if the thread is or becomes interrupted before there is a permit; its flag is then
-     *     cleared, and it is not in the queue
+     * @return the cell of the permit; {@link StripedPermits#NONE} after the timeout
+     * @throws InterruptedException if the thread is interrupted before it has a permit; its flag is then cleared, and
+     *     it has left the queue
      */
     int await(Permits permits, Clock clock, long nanos) throws InterruptedException {
         long begun = clock.nanoTime();
@@ -35,7 +35,7 @@ final class ParkedCall implements Waiter {
                 }
                 return StripedPermits.NONE;
             } else {
-                // Assigned, and on its way.
+                // A permit was assigned, and is about to be delivered.
                 Thread.onSpinWait();
             }
         }

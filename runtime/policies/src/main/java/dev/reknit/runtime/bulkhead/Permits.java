@@ -11,18 +11,17 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permits of one bulkhead, and the queue of those who wait for one, first come, first served. Safe for use by
- * several threads.
+ * The permits of one bulkhead, with a first-in, first-out queue of waiters. Thread-safe.
  *
- * <p>While nobody waits, permits are taken from and given to {@link StripedPermits} and nothing else is touched. Who finds none may
- * enqueue, under a lock. No waiter is lost though giving takes no lock, by Dekker's argument: who enqueues first announces it
- * ({@link #unsettled}) and then looks for a permit once more; who gives first gives and then looks whether anything
- * is announced, and if so {@linkplain #settle settles}. All four accesses are volatile, so at least one of the two sees the
- * other. A newcomer who read {@code unsettled} before the announcement may still take a permit ahead of the
- * queue: it came earlier; and gives it back, after the announcement.
+ * <p>While the queue is empty, acquiring and releasing touch only {@link StripedPermits}. A caller that finds no permit
+ * may enqueue under a lock. Releasing takes no lock, yet loses no waiter, by Dekker's argument: a waiter first
+ * announces itself in {@link #unsettled} and then looks for a permit again; a releaser first returns its permit and
+ * then reads that field, and {@linkplain #settle settles} if it is set. All four accesses are volatile, so at least one
+ * side sees the other. A caller that read {@code unsettled} before the announcement may still overtake the queue; it
+ * arrived earlier, and its release sees the announcement.
  *
- * <p>The limit may change at any time. Permits that are held are kept; if they are more than the new limit, the next to be given
- * back go out of use.
+ * <p>The limit may change at any time. Held permits stay valid; if they exceed the new limit, the surplus is retired as
+ * they are released.
  */
 public final class Permits implements BulkheadState {
     private final StripedPermits slots;
@@ -31,24 +30,26 @@ public final class Permits implements BulkheadState {
     /** Permits whose attempt is over, and that only its unfinished work still holds. */
     private final AtomicInteger lingering = new AtomicInteger();
 
-    /** Guarded by this, as are all fields below but for reading. In the order of arrival, and quick to leave. */
+    /**
+     * The waiters in order of arrival, with constant-time removal. Guarded by this, as are writes to the fields below.
+     */
     private final Set<Waiter> queue = new LinkedHashSet<>();
 
     private int limit;
 
-    /** How many there are, free and held; more than the limit until enough have been given back. */
+    /** The number of free and held permits. It exceeds a lowered limit until enough have been released. */
     private volatile int issued;
 
-    /** Gifts to the slots that were no permits given back. */
+    /** The additions to the slots that were resizes rather than releases. */
     private long ownGifts;
 
-    /** Finds the limit; null where it is given. */
+    /** Null if the limit is fixed. */
     private volatile @Nullable AdaptiveLimit adaptive;
 
-    /** How many wait, and how many permits are to go out of use; while it is 0, nobody need settle anything. */
+    /** The number of waiters plus that of permits to retire. While it is 0, a release needs no lock. */
     private volatile int unsettled;
 
-    /** Creates permits; {@code most} is about how many there will ever be, {@code limit} how many there are now. */
+    /** Creates permits. {@code most} is the expected maximum, and {@code limit} the initial number. */
     Permits(int most, int limit) {
         slots = new StripedPermits(most);
         fix(limit);
@@ -63,21 +64,22 @@ public final class Permits implements BulkheadState {
         }
     }
 
-    /** Takes a permit if that is easy; {@link StripedPermits#NONE} says that {@link #take} is to be asked. */
+    /** Takes a permit from this thread's cell. {@link StripedPermits#NONE} means that {@link #take} must decide. */
     int takeQuickly() {
         return unsettled == 0 ? slots.takeOwn() : StripedPermits.NONE;
     }
 
     /**
-     * Takes a permit, or does not.
+     * Tries to take a permit.
      *
-     * @return where to give it back; {@link StripedPermits#NONE} if at some moment of this call there was none or somebody waited
+     * @return the cell to return it to; {@link StripedPermits#NONE} if, at some moment during this call, there was no
+     *     permit or there was a waiter
      */
     int take() {
         return unsettled == 0 ? slots.take() : StripedPermits.NONE;
     }
 
-    /** Gives a permit back. May tell {@linkplain Waiter#granted waiters}. */
+    /** Returns a permit, which may be {@linkplain Waiter#granted granted} to a waiter. */
     void give(int cell) {
         slots.give(cell);
         if (unsettled != 0) {
@@ -86,10 +88,10 @@ public final class Permits implements BulkheadState {
     }
 
     /**
-     * Joins the queue. If there is a permit after all, the waiter may be told before this returns.
+     * Joins the queue. If a permit has become free, it may be granted before this method returns.
      *
-     * @param most how many may wait, with this one
-     * @return false if they are that many already; nothing has happened then
+     * @param most the maximum length of the queue
+     * @return false if the queue is full; nothing has changed then
      */
     boolean enqueue(Waiter waiter, int most) {
         List<Grant> grants;
@@ -118,7 +120,7 @@ public final class Permits implements BulkheadState {
         return waited;
     }
 
-    /** Has the limit be what is written, 1 to {@link StripedPermits#MOST_PERMITS}. */
+    /** Sets a fixed limit, from 1 to {@link StripedPermits#MOST_PERMITS}. */
     void fix(int permits) {
         List<Grant> grants;
         synchronized (this) {
@@ -128,7 +130,7 @@ public final class Permits implements BulkheadState {
         tell(grants);
     }
 
-    /** Has the limit found by measuring. */
+    /** Makes the limit adaptive, with an upper bound. */
     void measure(int most, Clock clock) {
         AdaptiveLimit known;
         synchronized (this) {
@@ -138,7 +140,7 @@ public final class Permits implements BulkheadState {
         known.most(most);
     }
 
-    /** Changes the limit to what was found; nothing happens if somebody else is to find it by now. */
+    /** Applies a measured limit, unless its source has been replaced. */
     void measured(AdaptiveLimit by, int permits) {
         List<Grant> grants;
         synchronized (this) {
@@ -148,15 +150,15 @@ public final class Permits implements BulkheadState {
     }
 
     /**
-     * What somebody who took a permit now has to show when giving it back. Is no ticket that has a meaning for all
-     * policies: six bits for the cell, and in the rest when the attempt began, or {@link AdaptiveLimit#UNTIMED}.
+     * Returns the ticket for a permit that was just taken. It has the cell in its six lowest bits, and in the rest the
+     * start of the attempt or {@link AdaptiveLimit#UNTIMED}. It never equals one of the special tickets of admissions.
      */
     long ticket(int cell) {
         AdaptiveLimit measured = adaptive;
         return (measured == null ? AdaptiveLimit.UNTIMED : measured.begun()) | cell;
     }
 
-    /** Gives a permit back. */
+    /** Returns the permit of a ticket. */
     void release(long ticket, boolean failed) {
         AdaptiveLimit measured = adaptive;
         if (measured != null) {
@@ -176,31 +178,31 @@ public final class Permits implements BulkheadState {
         return Math.max(0, running() - lingering.get()) + waiting();
     }
 
-    /** One more call was rejected. */
+    /** Counts a rejected call. */
     @Override
     public void rejected() {
         rejected.increment();
     }
 
-    /** How many may run at a time now. */
+    /** Returns the current limit. */
     @Override
     public synchronized int limit() {
         return limit;
     }
 
-    /** How many permits are held. Exact while nobody takes or gives one. */
+    /** Returns the number of held permits. Exact while none is taken or returned. */
     @Override
     public int running() {
         return issued - slots.free();
     }
 
-    /** How many wait. */
+    /** Returns the number of waiters. */
     @Override
     public synchronized int waiting() {
         return queue.size();
     }
 
-    /** How many permits were ever taken. Exact while nobody takes or gives one. */
+    /** Returns the total number of permits taken. Exact while none is taken or returned. */
     @Override
     public synchronized long acceptedTotal() {
         return slots.gifts() - ownGifts + running();
@@ -227,7 +229,7 @@ public final class Permits implements BulkheadState {
         tell(grants);
     }
 
-    /** Changes how many permits there may be. Under the lock. */
+    /** Changes the limit. Requires the lock. */
     private List<Grant> resized(int permits) {
         int surplusBefore = surplus();
         limit = permits;
@@ -240,7 +242,7 @@ public final class Permits implements BulkheadState {
         return grants();
     }
 
-    /** Assigns free permits: first to nobody, until the limit is kept, then to the queue. Under the lock. */
+    /** Retires free permits until the limit holds, and assigns the rest to the queue. Requires the lock. */
     private List<Grant> grants() {
         List<Grant> grants = new ArrayList<>(1);
         Iterator<Waiter> first = queue.iterator();
@@ -264,7 +266,7 @@ public final class Permits implements BulkheadState {
         return Math.max(0, issued - limit);
     }
 
-    /** Not under the lock: waiters run code that is not ours. */
+    /** Called without the lock, because waiters run the application's code. */
     private static void tell(List<Grant> grants) {
         for (Grant each : grants) {
             each.to.granted(each.cell);

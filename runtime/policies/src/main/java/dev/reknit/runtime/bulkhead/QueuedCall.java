@@ -8,9 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt of a method that returns a stage, waiting for a permit; completes when it has one. Goes on, on a thread of the
- * scheduler: not on that of the call whose permit it gets, which has other things to do, and on whose stack a whole queue
- * might pile up.
+ * An asynchronous attempt that waits for a permit, and completes when it has one. It continues on a thread of the
+ * scheduler. The releasing thread has its own work, and a whole queue could pile up on its stack.
  */
 final class QueuedCall extends CompletableFuture<Void> implements Waiter {
     private final Permits permits;
@@ -30,7 +29,7 @@ final class QueuedCall extends CompletableFuture<Void> implements Waiter {
         this.scheduler = scheduler;
     }
 
-    /** Fails and leaves the queue unless there is a permit in time. To be called once, at most. */
+    /** Schedules the failure and removal of this attempt, unless it gets a permit in time. Call it at most once. */
     synchronized void expireAfter(long nanos, Supplier<? extends Throwable> failure) {
         if (cell == StripedPermits.NONE && !isDone()) {
             expiry = scheduler.schedule(nanos, () -> {
@@ -58,17 +57,17 @@ final class QueuedCall extends CompletableFuture<Void> implements Waiter {
         }
     }
 
-    /** Nobody waits any more; false if there is a permit already, which is then the caller's to give back. */
+    /** Stops waiting. Returns false if a permit was already granted, which the caller must then release. */
     boolean leave() {
         return cancel(false) || isCompletedExceptionally();
     }
 
-    /** For the permit; only to be asked when this has completed. */
+    /** Returns the ticket of the permit; valid after completion. */
     long ticket() {
         return ticket;
     }
 
-    /** When it got the permit; only to be asked when this has completed. */
+    /** Returns when the permit was granted; valid after completion. */
     long grantedNanos() {
         return grantedNanos;
     }

@@ -4,27 +4,27 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * Free permits, spread over cells so that threads seldom meet. A thread has a cell of its own, by the number of the
- * thread, and looks through the others only when that is empty. What it took anywhere it gives back to its own
- * cell, so permits come to be where they are needed, also after the number of permits has changed.
+ * The free permits, striped over cells to reduce contention. Each thread has a home cell, selected by its id, and scans
+ * the others only if that is empty. It returns permits to its home cell, so they move to where they are needed, also
+ * after a resize.
  *
- * <p>Exact all the same: {@link #take} finds no permit only if at some moment during it there was none in any cell. It looks
- * through all cells twice, and believes that they are empty if nothing was given meanwhile, which it knows from a count of
- * gifts in each cell (the double collect of Afek et al., "Atomic Snapshots of Shared Memory", JACM 40(4), 1993,
- * section 3). Lock-free: it looks a third time only if another thread gave something.
+ * <p>The count is still exact: {@link #take} fails only if all cells were empty at some moment during the call. It
+ * scans the cells twice, and concludes that they are empty if no cell's count of releases has changed (the double
+ * collect of Afek et al., "Atomic Snapshots of Shared Memory", JACM 40(4), 1993, section 3). That is lock-free, because
+ * it scans again only after another thread's release.
  *
- * <p>Taking and giving is one atomic operation on one cell each, on cache lines of its own. Cells are as many as is useful
- * for the machine, at most {@value #MOST_CELLS}, and no more than there are permits to begin with, lest one permit be
- * looked for in many cells.
+ * <p>Taking and returning each cost one atomic operation on one padded cell. The number of cells follows that of the
+ * processors, up to {@value #MOST_CELLS}. It does not exceed the initial number of permits, so that few permits are not
+ * searched for in many cells.
  */
 final class StripedPermits {
     /** No cell: there was no permit. */
     static final int NONE = -1;
 
-    /** So that the number of a cell is six bits of a ticket. */
+    /** The index of a cell must fit in six bits of a ticket. */
     static final int MOST_CELLS = 64;
 
-    /** A cell holds how many permits are free in its low bits, and how many were ever given in the rest. */
+    /** A cell has its free permits in the low bits, and its total of releases in the rest. */
     private static final int FREE_BITS = 20;
 
     /** The most permits there may be. */
@@ -32,7 +32,9 @@ final class StripedPermits {
 
     private static final long GIFT = 1L << FREE_BITS;
 
-    /** Of cells, in bits of the index: 128 bytes, since processors fetch cache lines in pairs. */
+    /**
+     * The distance between cells, as a shift of the index: 128 bytes, because processors fetch cache lines in pairs.
+     */
     private static final int SPACING = 4;
 
     private static final VarHandle CELL = MethodHandles.arrayElementVarHandle(long[].class);
@@ -40,7 +42,7 @@ final class StripedPermits {
     private final long[] cells;
     private final int mask;
 
-    /** No permits yet, in cells for so many. */
+    /** Creates empty cells for an expected number of permits. */
     StripedPermits(int permits) {
         int useful = Math.min(
                 MOST_CELLS, 2 * Integer.highestOneBit(Runtime.getRuntime().availableProcessors() * 2 - 1));
@@ -76,7 +78,8 @@ final class StripedPermits {
                     }
                     found = (long) CELL.getVolatile(cells, at);
                 }
-                // Empty, so this is the number of gifts, which only grows: equal sums mean equal cells.
+                // The cell is empty, so this is its count of releases. That only grows, so equal sums mean unchanged
+                // cells.
                 sum += found;
             }
             if (again && sum == gifts) {
@@ -91,7 +94,7 @@ final class StripedPermits {
         CELL.getAndAdd(cells, index(cell), GIFT + 1);
     }
 
-    /** Adds new permits, evenly. Counts as one gift to each cell. */
+    /** Distributes new permits evenly. Counts as one release in each cell. */
     void add(int permits) {
         int number = mask + 1;
         for (int cell = 0; cell < number; cell++) {
@@ -105,7 +108,7 @@ final class StripedPermits {
         return mask + 1;
     }
 
-    /** How many permits are free. Exact while nobody takes or gives. */
+    /** Returns the number of free permits. Exact while none is taken or returned. */
     int free() {
         int sum = 0;
         for (int cell = 0; cell <= mask; cell++) {
@@ -114,7 +117,7 @@ final class StripedPermits {
         return sum;
     }
 
-    /** How many gifts there ever were: 2 to the power of 44 in one cell are too many to count. */
+    /** Returns the total of releases. The count of a cell wraps at 2^44. */
     long gifts() {
         long sum = 0;
         for (int cell = 0; cell <= mask; cell++) {
@@ -131,7 +134,7 @@ final class StripedPermits {
         return (int) cell & MOST_PERMITS;
     }
 
-    /** The first cell is not on the line of the array's length. */
+    /** Keeps the first cell off the cache line with the array's length. */
     private static int index(int cell) {
         return (cell + 1) << SPACING;
     }

@@ -1,11 +1,12 @@
 package dev.reknit.runtime.bulkhead;
 
-/** Somebody in the queue of {@link Permits}. */
+/** An entry in the queue of {@link Permits}. */
 interface Waiter {
     /**
-     * Is given a permit. Called once, by any thread, without any lock; not after {@link Permits#withdraw} has returned true.
+     * Receives a permit. Called once, on any thread and without a lock; never after {@link Permits#withdraw} has
+     * returned true.
      *
-     * @param cell where to give it back
+     * @param cell the cell to return it to
      */
     void granted(int cell);
 }

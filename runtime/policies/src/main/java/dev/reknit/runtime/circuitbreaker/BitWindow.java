@@ -1,8 +1,8 @@
 package dev.reknit.runtime.circuitbreaker;
 
 /**
- * The latest outcomes, up to 62, in one word: the newest in the lowest bit, and above the oldest a one, which marks
- * the end. To record is one compare-and-set.
+ * A count-based window of up to 62 outcomes in one word. The newest is the lowest bit, and a sentinel bit above the
+ * oldest marks the length. Recording takes one compare-and-set.
  */
 final class BitWindow extends Window {
     static final int MOST = 62;

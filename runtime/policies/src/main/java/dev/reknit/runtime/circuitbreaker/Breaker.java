@@ -19,17 +19,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A circuit breaker [1] with the states and rules of MicroProfile [2]: decides which calls pass, by what became of
- * others. It waits for nothing and has no thread; a clock is handed in, and read only where a decision needs it: to
- * pass a closed breaker that does not time calls, and to record what became of them in a window of the latest outcomes,
- * takes none. Lock-free.
+ * A lock-free circuit breaker [1] with the states and rules of MicroProfile [2]. It never waits and has no thread. The
+ * clock is an argument, and is read only where a decision needs it: a closed breaker with a count-based window and
+ * without slow-call detection never reads it.
  *
- * <p>A state and what belongs to it, windows included, are one {@link CircuitState}; a change puts another in its place. So
- * an outcome that arrives late is recorded where nobody looks, or its ticket is of another generation. A call that
- * succeeds while all is well reads the phase, its window, and writes nothing.
+ * <p>Each state, with its windows, is one {@link CircuitState}, and a transition replaces that object. A late outcome
+ * is therefore recorded in a discarded window, or ignored because its ticket is of an older generation. A successful
+ * call on a healthy breaker reads the state and its window, and writes nothing.
  *
- * <p>Two threads: one that has recorded the outcome which opens the breaker, and has not said so yet, may be overtaken
- * by calls that still pass, and whose outcomes go with the old window.
+ * <p>One race is accepted. Between recording the outcome that opens the breaker and replacing the state, other calls
+ * may still pass; their outcomes are discarded with the old window.
  *
  * <ol>
  *   <li>M. Nygard, <cite>Release It!</cite>, 2nd ed. 2018, section 5.2.
@@ -85,8 +84,8 @@ public final class Breaker implements Viewed {
     /**
      * Creates a closed breaker.
      *
-     * @param name what messages call it
-     * @param numbers where tickets take theirs; shared by breakers of which one may take another's place
+     * @param name its name in messages
+     * @param numbers the source of ticket numbers; shared by breakers that may replace one another
      */
     Breaker(String name, BreakerSettings settings, BreakerListener listener, AtomicLong numbers, Clock clock) {
         this.name = name;
@@ -118,18 +117,18 @@ public final class Breaker implements Viewed {
                 counters.opened()));
     }
 
-    /** A ticket if it takes no time to let a call in; else negative, and {@link #enter} decides. */
+    /** Returns a ticket if admission needs no clock. A negative result means that {@link #enter} must decide. */
     long pass() {
         return phase.pass;
     }
 
-    /** Lets a call in; a ticket to end it with, or {@link #REJECTED}. */
+    /** Admits a call and returns its ticket, or returns {@link #REJECTED}. */
     long enter(Clock clock) {
         long pass = phase.pass;
         return pass == CircuitState.ASK ? ask(clock) : pass;
     }
 
-    /** Whether a call that was let in, and has succeeded, may leave without being {@link #ended}. */
+    /** Returns whether a successful call may skip {@link #ended}, because it would change nothing. */
     boolean isQuiet() {
         return phase.quiet.isClean();
     }
@@ -160,7 +159,7 @@ public final class Breaker implements Viewed {
         }
     }
 
-    /** A ticket, {@link #REJECTED}, or {@link CircuitState#ASK} to look again. */
+    /** Returns a trial's ticket, {@link #REJECTED}, or {@link CircuitState#ASK} if the state has changed meanwhile. */
     private long tryOut(HalfOpen at, long now) {
         if (at.hasSlowTrial(now)) {
             change(at, at.reopened(now), "a trial is slow");
@@ -174,7 +173,7 @@ public final class Breaker implements Viewed {
         return replace(at, next) ? ticket : CircuitState.ASK;
     }
 
-    /** A call that was let in has ended. To be called once for each ticket, unless it was {@link #forget forgotten}. */
+    /** Records the outcome of an admitted call. Call either this or {@link #forget}, once for each ticket. */
     void ended(long ticket, boolean failed, Clock clock) {
         CircuitState at = phase;
         if (ticket == Ticket.UNWATCHED) {
@@ -240,7 +239,7 @@ public final class Breaker implements Viewed {
         }
     }
 
-    /** Opens from a closed state, be it under other settings by now. */
+    /** Opens the breaker if it is still in the given closed state, even if the settings have changed. */
     private void open(Closed from, String reason, long now) {
         while (phase instanceof Closed at && at.isSameAs(from)) {
             if (change(at, new Open(at.settings, now, 0), reason)) {
@@ -249,7 +248,7 @@ public final class Breaker implements Viewed {
         }
     }
 
-    /** Other settings apply; what has been learned is kept as far as it means the same under them. */
+    /** Applies new settings. Recorded outcomes are kept if they have the same meaning under them. */
     void adopt(BreakerSettings settings, Clock clock) {
         while (true) {
             CircuitState at = phase;
@@ -261,7 +260,7 @@ public final class Breaker implements Viewed {
         }
     }
 
-    /** Rejects calls from now on. */
+    /** Enters a forced state, which lasts until another manual transition. */
     void force(BreakerState state, Clock clock) {
         while (true) {
             CircuitState at = phase;
@@ -288,7 +287,7 @@ public final class Breaker implements Viewed {
         } while (!change(at, new HalfOpen(at.settings, clock.nanoTime(), 0), "half-opened manually"));
     }
 
-    /** Closes, with an empty window, whatever the state was; what was forced ends. */
+    /** Closes the breaker with an empty window, from any state. */
     void reset(Clock clock) {
         while (true) {
             CircuitState at = phase;
@@ -320,7 +319,7 @@ public final class Breaker implements Viewed {
         return true;
     }
 
-    /** A call that was not let in is about to be told so. */
+    /** Counts a rejected call, and creates its exception. */
     CircuitBreakerOpenException rejection(Clock clock) {
         counters.wasRejected();
         CircuitState at = phase;
@@ -336,12 +335,12 @@ public final class Breaker implements Viewed {
                 : new CircuitBreakerOpenException(name, state, left, last.failure, last.description());
     }
 
-    /** What messages call it: the method, with the key if it has one, or the name that was given. */
+    /** Returns the name in messages: the method, with the key if it has one, or the name that was given. */
     public String name() {
         return name;
     }
 
-    /** What it has counted. */
+    /** Returns the counters. */
     public BreakerCounters counters() {
         return counters;
     }
@@ -351,12 +350,12 @@ public final class Breaker implements Viewed {
         return phase.state;
     }
 
-    /** How long calls will still be rejected for certain: 0 unless it is open. */
+    /** Returns the time for which calls are certain to be rejected; 0 unless the breaker is open. */
     long untilHalfOpenNanos(long now) {
         return phase instanceof Open open ? Math.max(0, open.remaining(now)) : 0;
     }
 
-    /** How long it has been in a state, in sum; up to now if it is in it. */
+    /** Returns the total time spent in a state, up to now. */
     Duration timeIn(BreakerState state, long now) {
         CircuitState at = phase;
         return Duration.ofNanos(counters.nanos(state) + (at.state == state ? now - at.since : 0));

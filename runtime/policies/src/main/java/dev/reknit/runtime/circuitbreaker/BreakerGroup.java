@@ -14,15 +14,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A breaker for each object, which goes when that does, or for each key. To find it takes a look-up in a
- * concurrent map when a call enters, and another when it leaves.
+ * One breaker for each object, which is collected with it, or for each key. A call costs one lookup in a concurrent map
+ * on entry, and another on exit.
  *
- * <p>At most 10,000 keys are kept, by frequency and recency of use (W-TinyLFU [1]). A breaker that is forgotten
- * begins anew, closed; so one that is open, or forced into a state, must not be: it weighs nothing, and what weighs
- * nothing is not evicted. Each change of state weighs it again, and puts it back should it have been evicted in that
- * moment. An open one weighs again when its delay is over, though nobody calls, or keys that are never seen again
- * would pile up. So beyond the 10,000 there are only those opened during the latest delay, each by as many failed calls
- * as {@code requestVolumeThreshold} says, and those that an operator forced.
+ * <p>At most 10,000 keys are kept, by frequency and recency of use (W-TinyLFU [1]). An evicted breaker restarts closed,
+ * so one that is open or forced must not be evicted. It has the weight 0, which the cache never evicts. Each transition
+ * updates the weight, and reinserts the breaker if it was evicted at that moment. An open breaker gets its weight back
+ * when its delay ends, even without a call; otherwise keys that never return would pile up. Beyond the 10,000, the
+ * cache therefore holds only breakers that an operator has forced, or that opened during the latest delay, each after
+ * {@code requestVolumeThreshold} calls.
  *
  * <ol>
  *   <li>G. Einziger, R. Friedman, B. Manes, <cite>TinyLFU: A Highly Efficient Cache Admission Policy</cite>, ACM
@@ -48,13 +48,13 @@ final class BreakerGroup implements BreakerSelector, Viewed {
     private final Clock clock;
     private final Cache<Object, Breaker> breakers;
 
-    /** Shared, so that a breaker does not take the ticket of another that it replaces for one of its own. */
+    /** Shared, so that a breaker does not mistake the tickets of an evicted predecessor for its own. */
     private final AtomicLong numbers = new AtomicLong();
 
-    /** Those that weigh nothing until their delay is over, in the order in which they opened. */
+    /** The open breakers, which have no weight until their delay ends, oldest first. */
     private final Queue<Opened> opened = new ConcurrentLinkedQueue<>();
 
-    /** Takes the calls of all keys or objects while it is forced into a state, also of those that are yet to come. */
+    /** While this breaker is forced, it handles the calls of all keys or objects, including new ones. */
     private final Breaker whole;
 
     private volatile BreakerSettings settings;
@@ -101,13 +101,13 @@ final class BreakerGroup implements BreakerSelector, Viewed {
         }
         letGo();
         Breaker made = breakers.get(key, this::make);
-        // Settings that changed while it was made may not have met it in the map.
+        // A concurrent change of the settings may have missed the new entry.
         made.adopt(settings, clock);
         return made;
     }
 
     private Breaker make(Object key) {
-        // The breaker of an object must not hold it.
+        // An object's breaker must not refer to the object, or it would never be collected.
         BreakerListener own = byInstance
                 ? listener
                 : (breaker, from, to, reason) -> {
@@ -133,7 +133,7 @@ final class BreakerGroup implements BreakerSelector, Viewed {
         return all().stream().flatMap(each -> each.views(called, now).stream()).toList();
     }
 
-    /** All breakers that are there. */
+    /** Returns all existing breakers. */
     List<Breaker> all() {
         breakers.cleanUp();
         List<Breaker> all = new ArrayList<>(breakers.asMap().values());
@@ -154,7 +154,7 @@ final class BreakerGroup implements BreakerSelector, Viewed {
                 || state == BreakerState.DISABLED;
     }
 
-    /** Weighs open breakers again whose delay is over. */
+    /** Makes the open breakers whose delay has ended evictable again. */
     private void letGo() {
         long now = clock.nanoTime();
         Opened oldest = opened.peek();
@@ -166,7 +166,7 @@ final class BreakerGroup implements BreakerSelector, Viewed {
         }
     }
 
-    /** The map weighs what a computation gives while it holds the entry, so the last to do so weighs the last state. */
+    /** The cache weighs the result while it locks the entry, so the last caller weighs the latest state. */
     private void weigh(Object key, Breaker breaker) {
         var unused = breakers.asMap().compute(key, (same, found) -> isKept(breaker) ? breaker : found);
     }

@@ -6,13 +6,13 @@ import dev.reknit.runtime.Run;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** What one call tells its breaker. */
+/** Passes the attempts of one call through its breaker. */
 final class BreakerLayer implements Layer {
     private final BreakerPolicy policy;
     private final Run run;
     private final Breaker breaker;
 
-    /** Of the attempt that is going on. */
+    /** The ticket of the current attempt. */
     private long ticket;
 
     BreakerLayer(BreakerPolicy policy, Run run, Breaker breaker, long ticket) {

@@ -37,9 +37,10 @@ final class BreakerPolicy implements Policy {
     private final BreakerMeters meters;
 
     /**
-     * Makes the policy of a method.
+     * Creates the policy of a method.
      *
-     * @throws IllegalArgumentException if a number is out of range, or the method has not what the scope needs
+     * @throws IllegalArgumentException if a number is out of range, or the scope needs a key or receiver that the
+     *     method lacks
      */
     BreakerPolicy(CircuitBreaker breaker, PlanContext context) {
         settings = BreakerSettings.of(breaker);
@@ -96,12 +97,12 @@ final class BreakerPolicy implements Policy {
         breakers.adopt(settings, clock());
     }
 
-    /** The breaker of a call. */
+    /** Returns the breaker for a receiver and a key. */
     Breaker breaker(@Nullable Object self, @Nullable Object key) {
         return breakers.of(self, key);
     }
 
-    /** Lets a call in; its ticket. */
+    /** Admits a call and returns its ticket, or throws the rejection. */
     long enter(Breaker breaker) {
         long ticket = breaker.pass();
         return ticket >= 0 ? ticket : ask(breaker);
@@ -133,7 +134,7 @@ final class BreakerPolicy implements Policy {
         };
     }
 
-    /** An attempt has ended for which there was a layer. */
+    /** Records the outcome of an attempt that has a layer. */
     void ended(Breaker breaker, long ticket, Run run) {
         Throwable failure = run.failure();
         if (isNeutral(run)) {
@@ -183,7 +184,7 @@ final class BreakerPolicy implements Policy {
         return rejection && !failures.lists(failure.getClass());
     }
 
-    /** A call has succeeded. */
+    /** Records a success on the fast path. */
     void succeeded(Breaker breaker, long ticket) {
         if (!breaker.isQuiet()) {
             breaker.ended(ticket, false, clock());

@@ -10,15 +10,15 @@ import dev.reknit.runtime.time.Clock;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Which breaker a call has. */
+/** Selects the breaker of a call, according to the scope. */
 sealed interface BreakerSelector permits BreakerSelector.One, BreakerGroup {
-    /** The breaker of a call on an object, with a key. */
+    /** Returns the breaker for a receiver and a key. */
     Breaker of(@Nullable Object self, @Nullable Object key);
 
-    /** Other settings apply to all. */
+    /** Applies new settings to all breakers. */
     void adopt(BreakerSettings settings, Clock clock);
 
-    /** All calls have the same. */
+    /** One breaker for all calls. */
     record One(Breaker breaker) implements BreakerSelector {
         @Override
         public Breaker of(@Nullable Object self, @Nullable Object key) {
@@ -31,7 +31,7 @@ sealed interface BreakerSelector permits BreakerSelector.One, BreakerGroup {
         }
     }
 
-    /** The breakers of a method, those that are there already included. */
+    /** Returns the selector of a method. Breakers of its earlier plans are reused. */
     static BreakerSelector of(
             CircuitBreaker breaker, BreakerSettings settings, BreakerMeters meters, PlanContext context) {
         Site site = context.method().site();

@@ -9,11 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers of a {@link CircuitBreaker}, checked. Durations are capped at 292 years.
+ * The validated settings of a {@link CircuitBreaker}. Durations are capped at 292 years.
  *
- * @param volume the size of a window of outcomes
- * @param slowCallNanos 0 where calls are not timed
- * @param windowNanos the length of a window of time; 0 for a window of so many outcomes
+ * @param volume the size of a count-based window
+ * @param slowCallNanos 0 if calls are not timed
+ * @param windowNanos the length of a time-based window; 0 for a count-based one
  */
 record BreakerSettings(
         long delayNanos,
@@ -114,13 +114,13 @@ record BreakerSettings(
         return slowCallNanos > 0 && nanos > slowCallNanos;
     }
 
-    /** Why outcomes open a breaker; null if they do not. */
+    /** Returns the reason to open if the counted failures reach the threshold; otherwise null. */
     @Nullable
     String failedTooOften(long tally) {
         return PackedCounts.reaches(tally, minimumCalls, failureRatio) ? reason(tally, "failed") : null;
     }
 
-    /** Why the time that calls took opens a breaker; null if it does not. */
+    /** The same for slow calls. */
     @Nullable
     String slowTooOften(long tally) {
         return PackedCounts.reaches(tally, minimumCalls, slowCallRatio) ? reason(tally, "slow") : null;

@@ -6,11 +6,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a breaker and all that belongs to it, put in place of the one before by one compare-and-set: what calls
- * of an earlier state still record, they record where nobody looks. Immutable but for the windows.
+ * The state of a breaker, with its windows and settings. A transition replaces it by one compare-and-set, so late calls
+ * of an earlier state write to discarded windows. Immutable except for the windows.
  */
 abstract sealed class CircuitState {
-    /** Instead of a ticket: it depends on the time and on others whether the call may pass. */
+    /** Instead of a ticket: admission depends on the time or on other calls. */
     static final long ASK = -1;
 
     /** Never clean, because nothing is recorded in it. */
@@ -19,16 +19,16 @@ abstract sealed class CircuitState {
     /** Instead of a ticket: the call is rejected. */
     static final long REJECTED = -2;
 
-    /** What every call is given, or {@link #ASK}. */
+    /** The ticket of every call, or {@link #ASK} or {@link #REJECTED}. */
     final long pass;
 
-    /** If it is clean, calls that succeed leave without another word; of an earlier state or not, they change nothing. */
+    /** While this window is clean, a success changes nothing and need not be recorded, whichever state admitted it. */
     final Window quiet;
 
     final BreakerState state;
     final BreakerSettings settings;
 
-    /** When this state began; other settings do not begin another. */
+    /** When this state began. A change of the settings does not restart it. */
     final long since;
 
     private CircuitState(long pass, Window quiet, BreakerState state, BreakerSettings settings, long since) {
@@ -49,16 +49,16 @@ abstract sealed class CircuitState {
         return 0;
     }
 
-    /** The same under other settings. */
+    /** Returns the same state with other settings. */
     abstract CircuitState with(BreakerSettings other, long generation, long now);
 
-    /** Lets calls pass and watches them. */
+    /** Admits calls and records their outcomes. */
     static final class Closed extends CircuitState {
         private final long generation;
         private final Window failures;
         private final @Nullable Timing timing;
 
-        /** What there is besides, where calls are timed. */
+        /** The additional state for detecting slow calls. */
         private record Timing(Window slow, InFlightCalls running, long origin) {
             long step(long now) {
                 return Math.max(0, Ticket.steps(now - origin));
@@ -78,9 +78,9 @@ abstract sealed class CircuitState {
             this.timing = timing;
         }
 
-        /** With empty windows. */
+        /** Creates a closed state with empty windows. */
         static Closed empty(BreakerSettings settings, long generation, long now) {
-            // One step more, so that two roundings do not make slow what is not.
+            // One more step, so that rounding the start and the end cannot make a call seem slow.
             Timing timing = settings.slowCallNanos() == 0
                     ? null
                     : new Timing(
@@ -107,14 +107,14 @@ abstract sealed class CircuitState {
             return timing == null ? 0 : timing.slow.tally(timing.running.slow(timing.step(now)), now);
         }
 
-        /** Whether a ticket was given by this state, maybe under other settings. */
+        /** Returns whether this generation issued a ticket, perhaps under other settings. */
         boolean gave(long ticket) {
             return Ticket.kind(ticket) == Ticket.COUNTED
                     ? ticket == pass
                     : Ticket.kind(ticket) == Ticket.TIMED && Ticket.isOf(ticket, generation);
         }
 
-        /** Lets a call in whose time is taken. */
+        /** Admits a call, starts timing it if necessary, and returns its ticket. */
         long begin(long now) {
             if (timing == null) {
                 return pass;
@@ -124,7 +124,7 @@ abstract sealed class CircuitState {
             return Ticket.timed(generation, step);
         }
 
-        /** A call that was let in has ended; whether it was slow. */
+        /** Stops timing a call, and returns whether it was slow. */
         boolean end(long ticket, long now) {
             if (timing == null) {
                 return false;
@@ -135,7 +135,7 @@ abstract sealed class CircuitState {
             return step - began > timing.running.slowSteps();
         }
 
-        /** Records an outcome; why the breaker is to open, or null. */
+        /** Records an outcome, and returns the reason to open, or null. */
         @Nullable
         String record(boolean failed, boolean slow, long now) {
             String reason = settings.failedTooOften(failures.record(failed, now));
@@ -146,13 +146,13 @@ abstract sealed class CircuitState {
             return reason == null ? slowTooOften(now) : reason;
         }
 
-        /** Why the breaker is to open because of slow calls, those that are running included; or null. */
+        /** Returns the reason to open because of slow calls, including running ones, or null. */
         @Nullable
         String slowTooOften(long now) {
             return timing == null ? null : settings.slowTooOften(slow(now));
         }
 
-        /** Whether outcomes are judged by the clock. */
+        /** Returns whether recording an outcome needs the time. */
         boolean readsClock() {
             return timing != null || settings.windowNanos() > 0;
         }
@@ -229,7 +229,7 @@ abstract sealed class CircuitState {
             return trials.stream().anyMatch(each -> each.ticket == ticket && settings.isSlow(now - each.began));
         }
 
-        /** With one more trial, for which those that have run out of time make room; null if there is no room. */
+        /** Returns the state with one more trial, dropping those that have timed out; null if all places are taken. */
         @Nullable
         HalfOpen admit(long ticket, long now) {
             List<Trial> live = trials.stream()
@@ -270,7 +270,7 @@ abstract sealed class CircuitState {
         }
     }
 
-    /** What an operator has decided. */
+    /** A state that an operator has forced. */
     static final class Forced extends CircuitState {
         Forced(BreakerState state, BreakerSettings settings, long since) {
             super(state == BreakerState.FORCED_OPEN ? REJECTED : Ticket.UNWATCHED, NOT_QUIET, state, settings, since);

@@ -4,11 +4,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * How many calls are running, by when they began, so that those which have become slow can be counted without a list
- * of them. Time is in steps of 1,024 ns from an origin. Calls that began in the same sixteenth of the slow time share a
- * counter; one that is taken for a later sixteenth holds only calls which are slow by then, and its rest is added to
- * those. So a call counts as slow at the latest a sixteenth after it is, and never before. Constant in size
- * whatever the number of calls; lock-free; while a counter is taken over, its rest may be missed by a moment.
+ * Counts running calls by their start time, so that the slow ones can be counted without a list. Time is in steps of
+ * 1,024 ns from an origin. Calls that began in the same <i>part</i>, a sixteenth of the slow-call threshold, share a
+ * counter in a ring. When a counter is reused for a later part, its remaining calls are slow, and move to a separate
+ * count. A call therefore counts as slow at most a sixteenth late, and never early. Lock-free and of constant size;
+ * calls that are being moved may be missed for a moment.
  */
 final class InFlightCalls {
     static final int PARTS = 16;
@@ -17,16 +17,16 @@ final class InFlightCalls {
     private static final int COUNT_BITS = 24;
     private static final long COUNT_MASK = (1L << COUNT_BITS) - 1;
 
-    /** In each the part, modulo 2^40, above the count. */
+    /** Each has the number of its part, modulo 2^40, above the count. */
     private final AtomicLongArray places = new AtomicLongArray(PLACES);
 
-    /** Calls whose counter was taken over. */
+    /** The calls whose counter was reused. */
     private final AtomicLong slow = new AtomicLong();
 
     private final long slowSteps;
     private final long partSteps;
 
-    /** Creates a count of no calls; a call is slow after more than so many steps. */
+    /** Creates an empty count. A call is slow once it has taken more than the given steps. */
     InFlightCalls(long slowSteps) {
         this.slowSteps = slowSteps;
         this.partSteps = Math.max(1, -Math.floorDiv(-slowSteps, PARTS));
@@ -39,7 +39,7 @@ final class InFlightCalls {
         return slowSteps;
     }
 
-    /** A call begins. */
+    /** Adds a call that begins at a step. */
     void begin(long step) {
         long part = part(step);
         int at = Math.floorMod(part, PLACES);
@@ -47,7 +47,7 @@ final class InFlightCalls {
             long found = places.get(at);
             long ahead = ahead(part, found);
             if (ahead < 0) {
-                // So late that its counter is a later one's.
+                // This thread was so delayed that the counter has been reused.
                 slow.getAndIncrement();
                 return;
             }
@@ -60,7 +60,7 @@ final class InFlightCalls {
         }
     }
 
-    /** A call that began at a step ends. */
+    /** Removes a call that began at a step. */
     void end(long step) {
         long part = part(step);
         int at = Math.floorMod(part, PLACES);
@@ -76,7 +76,7 @@ final class InFlightCalls {
         }
     }
 
-    /** How many calls have been running for longer than the slow time. */
+    /** Returns how many running calls have exceeded the threshold. */
     int slow(long step) {
         long sum = slow.get();
         for (int i = 0; i < PLACES; i++) {
@@ -99,7 +99,7 @@ final class InFlightCalls {
         return part << COUNT_BITS | count;
     }
 
-    /** By how many parts one is ahead of the one in a place. */
+    /** Returns by how many parts a part is ahead of that of a counter. */
     private static long ahead(long part, long found) {
         return (part << COUNT_BITS) - (found & ~COUNT_MASK) >> COUNT_BITS;
     }

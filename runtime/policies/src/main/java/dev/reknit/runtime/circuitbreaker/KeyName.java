@@ -2,7 +2,7 @@ package dev.reknit.runtime.circuitbreaker;
 
 import java.util.UUID;
 
-/** How messages show a key or an object: its text where that is sure to be short and harmless to ask for. */
+/** Formats a key or an object for messages. Calls {@code toString} only on types for which that is cheap and safe. */
 final class KeyName {
     private static final int MOST_CHARACTERS = 60;
 

@@ -4,8 +4,8 @@ import dev.reknit.runtime.Admission;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets calls in that have a breaker for each object or key. It is looked up again when the call leaves; should it
- * have been forgotten meanwhile, the new one does not know the ticket, and takes no note.
+ * The admission of a method with a breaker for each object or key. The breaker is looked up again on exit. If it was
+ * evicted meanwhile, its successor ignores the unknown ticket.
  */
 record ManyAdmission(BreakerPolicy policy) implements Admission {
     @Override

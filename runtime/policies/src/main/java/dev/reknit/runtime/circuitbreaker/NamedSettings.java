@@ -3,12 +3,12 @@ package dev.reknit.runtime.circuitbreaker;
 import dev.reknit.runtime.event.Site;
 import org.jspecify.annotations.Nullable;
 
-/** The settings that apply for a name, and which method gave them. Safe for use by several threads. */
+/** The current settings of a named breaker, and the method that supplied them. Thread-safe. */
 final class NamedSettings {
     private @Nullable BreakerSettings settings;
     private @Nullable Site from;
 
-    /** Other settings apply; the other method whose different ones no longer do, or null. */
+    /** Replaces the settings. Returns the other method whose different settings they replace, or null. */
     synchronized @Nullable Site replace(BreakerSettings next, Site site) {
         Site before = settings == null || settings.equals(next) || site.equals(from) ? null : from;
         settings = next;

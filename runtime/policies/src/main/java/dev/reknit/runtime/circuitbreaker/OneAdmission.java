@@ -3,7 +3,7 @@ package dev.reknit.runtime.circuitbreaker;
 import dev.reknit.runtime.Admission;
 import org.jspecify.annotations.Nullable;
 
-/** Lets calls in that all have the same breaker. */
+/** The admission of a method whose calls share one breaker. */
 record OneAdmission(BreakerPolicy policy, Breaker breaker) implements Admission {
     @Override
     public long enter(@Nullable Object self, @Nullable Object key) {

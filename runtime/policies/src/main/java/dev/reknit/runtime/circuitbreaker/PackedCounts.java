@@ -20,10 +20,12 @@ final class PackedCounts {
         return (int) tally;
     }
 
-    /** Whether there are enough outcomes to decide by, and a share of them, at least one, is marked. */
+    /**
+     * Returns whether the total has reached the minimum, and the marked share the ratio. At least one must be marked.
+     */
     static boolean reaches(long tally, int volume, double ratio) {
         int total = total(tally);
-        // Divided, not multiplied: 7 / 100.0 is the number that "0.07" stands for, 0.07 * 100 is more than 7.
+        // Divides rather than multiplies: 7 / 100.0 equals the literal 0.07, but 0.07 * 100 is more than 7.
         int marked = marked(tally);
         return marked > 0 && total >= volume && marked / (double) total >= ratio;
     }

@@ -3,13 +3,13 @@ package dev.reknit.runtime.circuitbreaker;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * The latest outcomes, up to about a million, in a ring: 4 bytes each. The word holds the place of the next
- * outcome, how many are marked, and the outcome recorded last; that one is written into the ring by whoever records
- * the next, so that one compare-and-set both adds an outcome and takes out the one it displaces.
+ * A count-based window of up to about a million outcomes, in a ring of 4 bytes each. The word holds the next index, the
+ * number of marked outcomes, and the latest outcome. The next recorder copies that into the ring, so one
+ * compare-and-set both adds an outcome and removes the one that it displaces.
  *
- * <p>A place holds an outcome and the lap it belongs to. A thread that is late to write what others have written
- * for it finds a lap other than it expects and lets it be. The lap is counted modulo 2^21: harm could come only from a
- * thread that stands still for exactly that many laps.
+ * <p>Each entry holds an outcome and its lap. A delayed thread whose entry another has already written finds an
+ * unexpected lap, and leaves it alone. Laps are counted modulo 2^21, so only a thread that pauses for exactly that many
+ * could do harm.
  */
 final class RingWindow extends Window {
     static final int MOST = (1 << 20) - 1;
@@ -25,7 +25,7 @@ final class RingWindow extends Window {
     private static final int LAP_SHIFT = INDEX_SHIFT + COUNT_BITS;
     private static final long MARKED_MASK = (long) MOST << MARKED_SHIFT;
 
-    /** The lap in the upper bits, the outcome in the lowest; at first the lap before the first. */
+    /** Each entry has the lap in its upper bits and the outcome in the lowest. The initial lap is -1. */
     private final AtomicIntegerArray ring;
 
     private final int size;
@@ -48,7 +48,7 @@ final class RingWindow extends Window {
                 return PackedCounts.of(size, 0);
             }
             writeLast(word);
-            // Right as long as the word is the same, and else not used.
+            // Valid if the word is unchanged; otherwise the compare-and-set fails.
             int displaced = (word & FULL) == 0 ? 0 : ring.get(index(word)) & 1;
             long next = next(word, marked(word) - displaced + (marked ? 1 : 0), marked);
             if (replace(word, next)) {
@@ -74,7 +74,7 @@ final class RingWindow extends Window {
                 | (last ? LAST : 0);
     }
 
-    /** Sees to it that the outcome recorded last is in the ring. */
+    /** Copies the latest outcome into the ring, unless another thread has done so. */
     private void writeLast(long word) {
         int index = index(word);
         int at = index == 0 ? size - 1 : index - 1;
@@ -85,7 +85,7 @@ final class RingWindow extends Window {
         }
     }
 
-    /** Exact unless others record meanwhile; takes a look at each outcome where {@code more} is not 0. */
+    /** Exact unless other threads record concurrently. Scans the ring if {@code more} is not 0. */
     @Override
     long tally(int more, long now) {
         long word = word();

@@ -6,7 +6,7 @@ import dev.reknit.runtime.event.Event.CircuitBreakerChanged;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.metrics.BreakerMeters;
 
-/** Tells listeners of the changes of a breaker, and counts those that opened it. */
+/** Publishes the transitions of a breaker as events, and counts those from closed to open. */
 record StateChangePublisher(Environment environment, Site site, BreakerMeters meters) implements BreakerListener {
     @Override
     public void changed(Breaker breaker, BreakerState from, BreakerState to, String reason) {

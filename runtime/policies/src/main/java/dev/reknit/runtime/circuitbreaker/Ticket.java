@@ -3,17 +3,17 @@ package dev.reknit.runtime.circuitbreaker;
 import dev.reknit.runtime.Admission;
 
 /**
- * What a call carries through a breaker, in one {@code long}: of which kind its admission was, and by which number it
- * is known again. All are positive, but for that of a call that nobody watches.
+ * Encodes the admission of a call in one {@code long}: its kind, and a number that identifies it. All tickets but
+ * {@link #UNWATCHED} are positive.
  */
 final class Ticket {
-    /** The ticket of a call whose success concerns nobody. */
+    /** The ticket of a call whose success is not recorded. */
     static final long UNWATCHED = Admission.QUIET;
 
-    /** A call that was let in by a closed breaker; the number is the generation of its state. */
+    /** Issued by a closed breaker; the number is the generation of its state. */
     static final int COUNTED = 1;
 
-    /** As {@link #COUNTED}; 19 bits of the generation stand above 42 of the step of time at which the call began. */
+    /** Like {@link #COUNTED}, with 19 bits of the generation above 42 bits of the call's start, in time steps. */
     static final int TIMED = 2;
 
     /** A trial; the number is its own. */
@@ -42,7 +42,7 @@ final class Ticket {
         return (generation & GENERATION_MASK) << STEP_BITS + 2 | (step & STEP_MASK) << 2 | TIMED;
     }
 
-    /** Whether a {@link #TIMED} call was let in by a generation. */
+    /** Returns whether a generation issued a {@link #TIMED} ticket. */
     static boolean isOf(long ticket, long generation) {
         return ticket >>> STEP_BITS + 2 == (generation & GENERATION_MASK);
     }
@@ -52,7 +52,7 @@ final class Ticket {
         return step - (step - (ticket >>> 2) & STEP_MASK);
     }
 
-    /** Steps, of 1,024 ns, that make up a duration. */
+    /** Converts a duration to time steps of 1,024 ns. */
     static long steps(long nanos) {
         return nanos >> NANOS_TO_STEPS;
     }

@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcomes of the latest time, in ten buckets of a tenth each: those of the current tenth, which is not over,
- * and of the nine before it. To record is an atomic addition, and adding up ten counts; threads that record at once
- * contend for one counter. A bucket is allocated once a tenth. It stops counting at 2^31 outcomes.
+ * A time-based window of ten buckets: the current tenth of its length, and the nine before it. Recording takes one
+ * atomic addition, for which concurrent threads contend, and a sum of ten counts. A bucket is allocated for each tenth,
+ * and stops counting at 2^31 outcomes.
  */
 final class TimeWindow extends Window {
     static final int BUCKETS = 10;
@@ -34,7 +34,7 @@ final class TimeWindow extends Window {
      * @param now where the first tenth begins
      */
     TimeWindow(long nanos, long now) {
-        super(NOT_CLEAN); // ever, since successes grow old
+        super(NOT_CLEAN); // Never clean, because successes expire.
         this.origin = now;
         this.bucketNanos = Math.max(1, nanos / BUCKETS);
     }
@@ -58,7 +58,7 @@ final class TimeWindow extends Window {
         return Math.floorDiv(now - origin, bucketNanos);
     }
 
-    /** The bucket of a tenth; null if its place has been taken by a later one. */
+    /** Returns the bucket of a tenth; null if a later one has replaced it. */
     private @Nullable Bucket bucket(long tenth) {
         int at = Math.floorMod(tenth, BUCKETS);
         while (true) {

@@ -4,9 +4,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * The latest outcomes of calls, each marked or not: as failed in one window, as slow in another. Lock-free. All kinds
- * keep one word, of which the sign says whether a further outcome without a mark would change anything; so to find that
- * out takes one read and no virtual call, and calls that all go well write nothing.
+ * A lock-free sliding window of outcomes, each of which may be <i>marked</i>: as failed in one window, as slow in
+ * another. Every kind keeps a word whose sign shows whether another unmarked outcome would change anything. That test
+ * takes one read and no virtual call, so healthy calls write nothing.
  */
 abstract class Window {
     private static final VarHandle WORD;
@@ -19,7 +19,7 @@ abstract class Window {
         }
     }
 
-    /** In the word of a window that is not clean. */
+    /** The sign bit, which is set unless the window is {@linkplain #isClean clean}. */
     static final long NOT_CLEAN = Long.MIN_VALUE;
 
     private volatile long word;
@@ -28,7 +28,7 @@ abstract class Window {
         this.word = word;
     }
 
-    /** Whether to record an outcome without a mark would change nothing. */
+    /** Returns whether recording an unmarked outcome would change nothing. */
     final boolean isClean() {
         return word >= 0;
     }
@@ -44,11 +44,11 @@ abstract class Window {
     /**
      * Records an outcome.
      *
-     * @param now read only by windows of time
-     * @return the {@link PackedCounts} with it
+     * @param now used only by time-based windows
+     * @return the {@link PackedCounts} including it
      */
     abstract long record(boolean marked, long now);
 
-    /** What the {@link PackedCounts} would be if so many more outcomes with a mark, 0 or more, were recorded now. */
+    /** Returns the {@link PackedCounts} as if a number of further marked outcomes, 0 or more, had been recorded. */
     abstract long tally(int more, long now);
 }

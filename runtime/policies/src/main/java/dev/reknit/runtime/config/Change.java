@@ -3,14 +3,14 @@ package dev.reknit.runtime.config;
 import java.util.Set;
 
 /**
- * That something is configured otherwise than before.
+ * A change of the configuration.
  *
- * @param keys the keys whose values changed, were added or removed
- * @param policies what keys may be about
+ * @param keys the keys that were changed, added or removed
+ * @param policies the configurable annotations
  * @hidden Internal; not part of the API.
  */
 public record Change(Set<String> keys, Policies policies) {
-    /** Whether it may concern a method. */
+    /** Returns whether the change may affect a method. */
     public boolean concerns(Target target) {
         for (String each : keys) {
             try {

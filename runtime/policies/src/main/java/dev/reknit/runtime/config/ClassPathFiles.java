@@ -17,9 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files on the class paths of class loaders: all copies, the nearest first. A loader's own come before those of its
- * parents, and among its own they have the order of its class path. Read once per loader; keeps no loader from being
- * collected. Safe for use by several threads.
+ * The configuration files on the class paths, nearest first: a loader's own in the order of its class path, and then
+ * those of its parents. They are read once per loader, which is held weakly. Thread-safe.
  */
 final class ClassPathFiles {
     static final String NAME = SourceProbe.FILE;
@@ -32,15 +31,15 @@ final class ClassPathFiles {
     }
 
     /**
-     * Creates the collection.
+     * Creates an empty cache.
      *
-     * @param events takes that a file cannot be read, which is then left out, or was read by a guess
+     * @param events receives that a file is unreadable and skipped, or that its encoding was guessed
      */
     ClassPathFiles(Consumer<? super ConfigurationEvent> events) {
         this.events = events;
     }
 
-    /** What classes of a loader see. */
+    /** Returns the files that the classes of a loader see. */
     synchronized List<Source> of(@Nullable ClassLoader loader) {
         return copies(loader).sources();
     }
@@ -60,7 +59,7 @@ final class ClassPathFiles {
         byLoader.clear();
     }
 
-    /** The loaders that were asked for. */
+    /** Returns the loaders whose files were read. */
     synchronized Set<ClassLoader> loaders() {
         return new HashSet<>(byLoader.keySet());
     }

@@ -38,29 +38,29 @@ public final class Configuration {
     private final Consumer<? super Change> listener;
     private final Reports reports = new Reports();
 
-    /** What could not be read; told once no lock of the sources is held. */
+    /** Events about the sources, which are published once their locks are released. */
     private final Queue<Event> unreadable = new ConcurrentLinkedQueue<>();
 
-    /** Held while something changes and the listener is told, so that it is told of changes in their order. */
+    /** Held during a change and its notification, so that the listener receives changes in order. */
     private final Object changing = new Object();
 
     private volatile @Nullable Thread withdrawing;
 
-    /** Names of classes in keys that have been looked for, each with the class loader. */
+    /** The class names from keys that have been checked, each combined with its class loader. */
     private final Set<String> lookedFor = ConcurrentHashMap.newKeySet();
 
-    /** The classes whose methods were asked for. */
+    /** The classes for whose methods settings were requested. */
     private final Set<Class<?>> inspected = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
-    /** What looks at the file from time to time; null for nothing, and once it has begun. */
+    /** The scheduler that will poll the file; null if there is none, and once polling has begun. */
     private final AtomicReference<@Nullable Scheduler> watch = new AtomicReference<>();
 
     /**
      * Creates a configuration.
      *
-     * @param policies what can be configured; asked when first needed
-     * @param events takes what is wrong, and what changed
-     * @param listener is told of each change once it is in force, by the thread that made it
+     * @param policies supplies the configurable annotations on first use
+     * @param events receives errors and changes
+     * @param listener is notified of each change after it has taken effect, on the thread that made it
      * @hidden Internal; not part of the API.
      */
     public Configuration(
@@ -75,7 +75,7 @@ public final class Configuration {
     }
 
     /**
-     * Says that a class has a guard, so that keys may name it like a method.
+     * Registers a guard of a class, so that keys may name it like a method.
      *
      * @hidden Internal; not part of the API.
      */
@@ -87,8 +87,8 @@ public final class Configuration {
     }
 
     /**
-     * Has the file in the working folder looked at from time to time: every two seconds, unless {@code
-     * reknit/config/poll} says otherwise. It begins when something is asked for.
+     * Enables polling of the file in the working directory, every two seconds unless {@code reknit/config/poll} is set.
+     * It begins with the first request for {@link #overrides}.
      *
      * @hidden Internal; not part of the API.
      */
@@ -132,7 +132,7 @@ public final class Configuration {
     }
 
     /**
-     * What is configured for a method, as called on objects of a class.
+     * Returns the settings of a method for a receiver class.
      *
      * @hidden Internal; not part of the API.
      */
@@ -141,10 +141,10 @@ public final class Configuration {
     }
 
     /**
-     * The same for what keys call otherwise.
+     * Returns the settings of a target that keys name differently from its method, such as a guard.
      *
-     * @param method that has the annotations
-     * @param bean whose class loader finds classes and files
+     * @param method the method that has the annotations
+     * @param bean the class whose loader finds classes and files
      * @hidden Internal; not part of the API.
      */
     public Overrides overrides(Target target, Method method, Class<?> bean) {
@@ -175,11 +175,12 @@ public final class Configuration {
     }
 
     /**
-     * What is configured for something that has a name, such as a store: for each of some words what is set for the key of the prefix
-     * and the word. Keys with the prefix and any other word are told to be without effect.
+     * Returns the settings of something with a name, such as a store, by property. Keys with the prefix and an unknown
+     * property are reported.
      *
      * @param prefix up to the last dot, such as {@code reknit.store.default.}
-     * @param loader whose class path counts, too; null for none
+     * @param words the known properties
+     * @param loader the loader whose class path is read too; null for none
      * @hidden Internal; not part of the API.
      */
     public Map<String, Setting> named(String prefix, Collection<String> words, @Nullable ClassLoader loader) {
@@ -249,10 +250,10 @@ public final class Configuration {
     }
 
     /**
-     * Takes what a framework has read from files of its own, in the place of what was supplied before. It is stronger than
-     * {@code reknit.properties}, and weaker than system properties and environment variables.
+     * Replaces the settings that a framework has read from its own files. They take precedence over
+     * {@code reknit.properties}, but not over system properties and environment variables.
      *
-     * @param loader sees the classes that keys name
+     * @param loader the loader of the classes that keys name
      * @throws SettingException if a key has no effect, or a value cannot be parsed; nothing has changed then
      * @hidden Internal; not part of the API.
      */
@@ -296,7 +297,7 @@ public final class Configuration {
     }
 
     /**
-     * What can be configured.
+     * Returns the configurable annotations.
      *
      * @hidden Internal; not part of the API.
      */
@@ -315,7 +316,7 @@ public final class Configuration {
         return only;
     }
 
-    /** Removes a value that was set for a key by the program; without effect if none was. */
+    /** Removes a value that the application has {@linkplain #set set}, if there is one. */
     public void remove(String key) {
         Map<String, @Nullable Setting> removed = new HashMap<>();
         removed.put(key, null);
@@ -330,10 +331,7 @@ public final class Configuration {
         change(sources::reload);
     }
 
-    /**
-     * Looks whether the file in the working folder has changed; if so, and it looks the same as at the last look, takes
-     * over what it says.
-     */
+    /** Reloads the file in the working directory if it has changed, and is the same as at the previous poll. */
     void poll() {
         change(sources::poll);
     }
@@ -376,7 +374,7 @@ public final class Configuration {
                     inspect(each, sources.of(each.getClassLoader()));
                 }
                 listener.accept(new Change(changed, policies.get()));
-                // Last: whoever hears it finds the change in force.
+                // Last, so that listeners find the change in effect.
                 events.accept(new ConfigurationEvent.Changed(changed));
             }
         }
@@ -388,7 +386,7 @@ public final class Configuration {
         }
     }
 
-    /** Looks for keys without effect: those that mean nothing, and those about a class that it does not bear out. */
+    /** Reports keys without effect: malformed ones, and those that name a method or policy which a class lacks. */
     private void inspect(Class<?> type, Settings settings) {
         for (Setting each : settings.all()) {
             try {
@@ -401,13 +399,13 @@ public final class Configuration {
             } catch (IllegalArgumentException withoutEffect) {
                 unmatched(type.getClassLoader(), each.key(), each + ": " + withoutEffect.getMessage());
             } catch (LinkageError cannotBeLookedAt) {
-                // It names a class that is not there; the plan of its method, when it is made, says so.
+                // The class refers to a missing one. That is reported when the plan of its method is built.
                 continue;
             }
         }
     }
 
-    /** Looks once for a class that a key names, as a file: to load it would be to begin it. */
+    /** Checks once that the class of a key exists. Looks for its file, because loading it could have side effects. */
     private void checkClass(Key key, @Nullable ClassLoader loader) {
         String name = key.type();
         if (!name.isEmpty()
@@ -424,7 +422,7 @@ public final class Configuration {
                         .anyMatch(each -> each.getName().equals(name));
     }
 
-    /** Nested classes are written with a dot in sources; others are misspelt. */
+    /** Suggests a class name: that of a nested class written with dots, or the nearest spelling. */
     private String near(String name, ClassLoader loader) {
         String nested = name;
         for (int dot = name.lastIndexOf('.'); dot > 0; dot = name.lastIndexOf('.', dot - 1)) {
@@ -445,9 +443,9 @@ public final class Configuration {
     }
 
     /**
-     * Tells, once, of a policy that never acts.
+     * Reports, once, a policy that can never act.
      *
-     * @param asked what was asked for the plan
+     * @param asked the settings of the plan
      * @hidden Internal; not part of the API.
      */
     public void withoutEffect(Site site, Overrides asked, UnreachedDurations.Found found) {
@@ -459,10 +457,10 @@ public final class Configuration {
     }
 
     /**
-     * Tells, once, that what is configured for a method cannot be put into force.
+     * Reports, once, that the settings of a method are invalid.
      *
-     * @param asked what was asked for the plan
-     * @param failure why it was refused
+     * @param asked the settings of the plan
+     * @param failure why they were rejected
      * @hidden Internal; not part of the API.
      */
     public void rejected(Site site, Overrides asked, Throwable failure) {

@@ -1,13 +1,13 @@
 package dev.reknit.runtime.config;
 
-/** A value may mean two things, so that neither is taken. */
+/** Thrown for an ambiguous value, instead of guessing its meaning. */
 final class DoubtfulValueException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
     /**
      * Creates an exception.
      *
-     * @param message what else it may mean, and what to write for either
+     * @param message the possible meanings, and how to write each
      */
     DoubtfulValueException(String message) {
         super(message);

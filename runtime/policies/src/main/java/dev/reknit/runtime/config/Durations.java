@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Durations as text: {@code 250ms}, {@code 1.5s}, {@code 2m}, {@code PT1S}; and without a unit, in one that is given.
+ * Parses durations such as {@code 250ms}, {@code 1.5s}, {@code 2m} and {@code PT1S}, and plain numbers in a given unit.
  *
  * @hidden Internal; not part of the API.
  */
@@ -29,10 +29,10 @@ public final class Durations {
     private Durations() {}
 
     /**
-     * How many units a duration is.
+     * Parses a duration as a number of units.
      *
-     * @param unit of the result, and of a text without a unit
-     * @param unitKey what would have to be set for another unit; for the message
+     * @param unit the unit of the result, and of a plain number
+     * @param unitKey the key that would select another unit; for the message
      * @throws IllegalArgumentException if the text is no duration, or not a whole number of units
      */
     public static long parse(String written, ChronoUnit unit, String unitKey) {
@@ -71,7 +71,7 @@ public final class Durations {
         return BigDecimal.valueOf(duration.getSeconds()).movePointRight(9).add(BigDecimal.valueOf(duration.getNano()));
     }
 
-    /** So many nanoseconds in units; where that has no end, cut off late enough to be seen not to be whole. */
+    /** Converts nanoseconds to units, with enough digits to show that an endless fraction is not whole. */
     private static BigDecimal units(BigDecimal nanos, ChronoUnit unit) {
         BigDecimal[] parts = nanos.divideAndRemainder(nanos(unit.getDuration()));
         return parts[1].signum() == 0 ? parts[0] : parts[0].add(new BigDecimal("0.5"));

@@ -6,15 +6,15 @@ import java.util.Properties;
 import java.util.function.Supplier;
 
 /**
- * What a configuration is read from, but for class paths.
+ * The sources of a configuration, other than class paths.
  *
- * @param properties gives the system properties
+ * @param properties supplies the system properties
  * @param environment the environment variables
- * @param file the file in the working folder
+ * @param file the file in the working directory
  * @hidden Internal; not part of the API.
  */
 public record Inputs(Supplier<Properties> properties, Map<String, String> environment, Path file) {
-    /** Those of this program. */
+    /** Returns the sources of this process. */
     public static Inputs ofProgram() {
         return new Inputs(
                 System::getProperties,

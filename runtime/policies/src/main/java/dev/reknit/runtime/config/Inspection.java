@@ -12,12 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Holds keys that name a class against what the class has. */
+/** Validates the keys that name a class against its methods and policies. */
 final class Inspection {
-    /** In the package above, which may have been renamed. */
+    /** Derived from this package, which may have been relocated. */
     private static final String GUARD = Inspection.class.getPackageName().replaceFirst("[^.]*$", "Guard");
 
-    /** The guards that a class has made, by name, and their policies. */
+    /** The policies of each guard that a class has created, by the guard's name. */
     static final ClassValue<Map<String, Set<String>>> GUARDS = new ClassValue<>() {
         @Override
         protected Map<String, Set<String>> computeValue(Class<?> type) {
@@ -28,9 +28,9 @@ final class Inspection {
     private Inspection() {}
 
     /**
-     * Looks for the class that a key names, if it names any, and for what it names there. The class is not initialized.
+     * Checks the class and member that a key names, if any. The class is not initialized.
      *
-     * @throws IllegalArgumentException if there is no such class or method, or the policy is not on it
+     * @throws IllegalArgumentException if there is no such class or method, or it lacks the policy
      */
     static void check(Key key, @Nullable ClassLoader loader, Policies policies) {
         if (key.type().isEmpty()) {
@@ -44,11 +44,13 @@ final class Inspection {
         } catch (ClassNotFoundException missing) {
             throw new IllegalArgumentException("there is no class " + key.type(), missing);
         } catch (LinkageError cannotBeLookedAt) {
-            // The plan of its method, when it is made, says so.
+            // That is reported when the plan of its method is built.
         }
     }
 
-    /** Whether a key may name a guard that the class is yet to make: it has guards in its fields, and no such method. */
+    /**
+     * Returns whether a key may name a guard that does not exist yet: the class has guard fields, and no such method.
+     */
     private static boolean mayBeGuard(Key key, Class<?> type) {
         return !key.method().isEmpty()
                 && Stream.of(type.getDeclaredFields())
@@ -58,10 +60,10 @@ final class Inspection {
     }
 
     /**
-     * Looks for what a key names.
+     * Checks the member that a key names.
      *
      * @param type the class that it names
-     * @throws IllegalArgumentException if there is no such method, or the policy is not on it
+     * @throws IllegalArgumentException if there is no such method, or it lacks the policy
      */
     static void check(Key key, Class<?> type, Policies policies) {
         if (key.mayNamePool()

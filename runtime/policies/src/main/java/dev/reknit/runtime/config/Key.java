@@ -9,18 +9,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A key, taken apart: {@code com.acme.Foo/bar(int,java.lang.String)/Retry/maxRetries}, less whatever is left out on
- * its way to {@code Retry/maxRetries}. Parts that are left out are empty.
+ * A parsed key, from the full form {@code com.acme.Foo/bar(int,java.lang.String)/Retry/maxRetries} down to
+ * {@code Retry/maxRetries}. Omitted parts are empty.
  *
  * @param type the binary name of a class
  * @param method the name of a method
  * @param parameters its parameter types with their parentheses
  * @param policy the simple name of an annotation
- * @param attribute of the annotation; or {@link #ENABLED}, or {@link #ORDER}
+ * @param attribute an attribute of the annotation, or {@link #ENABLED} or {@link #ORDER}
  * @hidden Internal; not part of the API.
  */
 public record Key(String type, String method, String parameters, String policy, String attribute) {
-    /** Whether a policy, or all of a method, of a class or of the program, take effect. */
+    /** Switches one policy on or off, or all those of a method, a class or the application. */
     public static final String ENABLED = "enabled";
 
     /** The policies of a method, outermost first. */
@@ -29,16 +29,16 @@ public record Key(String type, String method, String parameters, String policy, 
     /** Selects the named configuration of a method or class. */
     public static final String CONFIGURATION = "configuration";
 
-    /** What stands for the whole program in {@code reknit/enabled}. */
+    /** The prefix of keys for the whole application, as in {@code reknit/enabled}. */
     static final String PROGRAM = "reknit";
 
     /** MicroProfile's switch for all policies but {@code Fallback}. */
     static final String NON_FALLBACK = SourceProbe.NON_FALLBACK;
 
-    /** How often the file in the working folder is looked at. */
+    /** The interval at which the file in the working directory is polled. */
     static final String POLL = "reknit/config/poll";
 
-    /** Before the name of a store, a dot, and what is set for it; what a store knows is looked at when it is opened. */
+    /** The prefix of {@code reknit.store.<name>.<property>}. The property is validated when the store opens. */
     static final String STORE = SourceProbe.STORE;
 
     private static final String DEFAULTS_SYNTAX =
@@ -47,7 +47,7 @@ public record Key(String type, String method, String parameters, String policy, 
     private static final List<String> WHOLE = List.of(ENABLED, ORDER, CONFIGURATION);
     private static final List<String> OWN = List.of(PROGRAM + "/" + ENABLED, PROGRAM + "/" + ORDER, POLL, NON_FALLBACK);
 
-    /** What is read before any configuration is, and so is told by system properties alone. */
+    /** The keys that are read before any configuration, and so work only as system properties. */
     private static final Set<String> OF_PROCESS = Set.of(
             "reknit/jmx/enabled",
             "reknit/metrics/exact",
@@ -58,9 +58,9 @@ public record Key(String type, String method, String parameters, String policy, 
             "reknit/verify");
 
     /**
-     * Takes a key apart. Whether there are such a class and method is not looked at.
+     * Parses a key, without checking that its class and method exist.
      *
-     * @throws IllegalArgumentException if it has no effect; the message says why, and names what may have been meant
+     * @throws IllegalArgumentException if it can have no effect; the message says why, and suggests a spelling
      */
     public static Key parse(String text, Policies policies) {
         if (OWN.contains(text)) {
@@ -134,7 +134,7 @@ public record Key(String type, String method, String parameters, String policy, 
                 : new Key(type, method.substring(0, open), method.substring(open), policy, attribute);
     }
 
-    /** Whether a name before {@link #WHOLE} is one of a class or method, rather than a policy misspelt. */
+    /** Returns whether the name before one of {@link #WHOLE} is a class or method, rather than a misspelled policy. */
     private static boolean isPlace(String name, String type, Policies policies) {
         return !type.isEmpty()
                 || name.indexOf('.') >= 0
@@ -164,13 +164,13 @@ public record Key(String type, String method, String parameters, String policy, 
                 "there is no " + attribute + " in " + policy + meantOr("; attributes: ", attribute, known));
     }
 
-    /** The nearest of some names or, if none is near, all. */
+    /** Returns a spelling suggestion, or else a list of all known names. */
     static String meantOr(String introduction, String wrong, Collection<String> known) {
         String question = meant(wrong, known);
         return question.isEmpty() ? introduction + String.join(", ", known) : question;
     }
 
-    /** A question that names the nearest of some names; empty if none is near. */
+    /** Returns a spelling suggestion; empty if no known name is close. */
     static String meant(String wrong, Collection<String> known) {
         return Spelling.nearest(wrong, known.stream())
                 .map(each -> ", was " + each + " meant?")
@@ -181,7 +181,7 @@ public record Key(String type, String method, String parameters, String policy, 
         return text.substring(text.lastIndexOf('/') + 1);
     }
 
-    /** Whether a name that is nobody's for certain looks like a key: it ends with a policy and an attribute. */
+    /** Returns whether a system property is meant as a key, such as one that ends with a policy and an attribute. */
     static boolean isLike(String text, Policies policies) {
         String[] parts = text.split("/", -1);
         if (OF_PROCESS.contains(text)) {
@@ -196,12 +196,12 @@ public record Key(String type, String method, String parameters, String policy, 
                         && isLikeClass(parts[0]);
     }
 
-    /** One without a package begins with a capital. */
+    /** A class name has a package, or begins with a capital. */
     private static boolean isLikeClass(String name) {
         return name.indexOf('.') > 0 || !name.isEmpty() && Character.isUpperCase(name.charAt(0));
     }
 
-    /** Whether it is about a method, perhaps among others. */
+    /** Returns whether the key may affect a method. */
     boolean concerns(Target target) {
         return !attribute.equals(STORE)
                 && (type.isEmpty() || target.types().contains(type))

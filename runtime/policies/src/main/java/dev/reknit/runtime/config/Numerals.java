@@ -4,7 +4,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Numbers as people write them where a comma parts the decimals and a point, a blank or an apostrophe the thousands.
+ * Detects localized numbers: those with a decimal comma, or with a point, space or apostrophe between thousands.
  *
  * @hidden Internal; not part of the API.
  */
@@ -15,7 +15,7 @@ public final class Numerals {
 
     private Numerals() {}
 
-    /** A text with plain blanks in the place of no-break spaces, and none at its ends. */
+    /** Replaces no-break spaces with plain ones, and trims the text. */
     static String plain(String text) {
         return text.replace('\u00A0', ' ')
                 .replace('\u202F', ' ')
@@ -24,9 +24,9 @@ public final class Numerals {
     }
 
     /**
-     * Refuses a number that is to be whole, and has a point before three digits: it may be meant for thousands.
+     * Rejects an integer with a point before three digits, which may be a thousands separator.
      *
-     * @throws DoubtfulValueException if it is one
+     * @throws DoubtfulValueException if the text is one
      */
     static void refuseThousands(String text) {
         Matcher thousands = THOUSANDS.matcher(text);
@@ -42,7 +42,7 @@ public final class Numerals {
         }
     }
 
-    /** What to write in the place of a text that is no number here, and is one elsewhere; empty if it is none there. */
+    /** Suggests how to write a localized number; empty if the text is none. */
     public static String meant(String text) {
         Matcher groups = GROUPS.matcher(text);
         if (groups.matches()) {

@@ -4,14 +4,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Orders of policies as text: their names, outermost first, with commas between. */
+/** Parses an order of policies: their names, outermost first, separated by commas. */
 final class Orders {
     private Orders() {}
 
     /**
-     * The names of an order.
+     * Returns the names.
      *
-     * @throws SettingException if one is unknown, or stands there twice
+     * @throws SettingException if one is unknown or repeated
      */
     static List<String> parse(Setting setting, Policies policies) {
         List<String> order = Values.split(setting.value());

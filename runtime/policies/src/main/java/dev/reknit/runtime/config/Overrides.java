@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is configured for one method at one time. All policies of a plan are to be asked of one, so that the plan is made
- * of one state of the configuration. For one thread.
+ * A snapshot of the settings for one method. All policies of a plan use the same instance, so that they see one state
+ * of the configuration. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -61,10 +61,10 @@ public final class Overrides {
     }
 
     /**
-     * The same, where somebody is told of settings without effect.
+     * Creates an instance that reports shadowed settings.
      *
-     * @param target what keys call it
-     * @param beaten takes such a setting, and the more specific one that wins over it though its source is weaker
+     * @param target the name by which keys address the method
+     * @param beaten receives a shadowed setting, and the more specific one from a weaker source that wins over it
      */
     Overrides(
             Settings settings,
@@ -81,7 +81,7 @@ public final class Overrides {
         this.policies = policies;
     }
 
-    /** As if nothing were configured. */
+    /** Returns an instance without settings. */
     public static Overrides none(Method method, Class<?> bean) {
         return new Overrides(IGNORED, method, bean, Policies.of(List.of()));
     }
@@ -112,20 +112,20 @@ public final class Overrides {
     }
 
     /**
-     * An annotation as configured.
+     * Returns an annotation as configured.
      *
-     * @param written as it stands in the class
-     * @return the same object if nothing is configured for it; null if it is switched off
-     * @throws SettingException if a value that is set for it cannot be parsed
+     * @param written the annotation in the class
+     * @return the same object if no setting affects it; null if it is disabled
+     * @throws SettingException if a value cannot be parsed
      */
     public <A extends Annotation> @Nullable A apply(A written) {
         return apply(written, method.isAnnotationPresent(written.annotationType()));
     }
 
     /**
-     * The same, where it is known on what it stands.
+     * The same, for an annotation whose place is known.
      *
-     * @param onMethod whether on the method itself; if not, keys of the class concern it, too
+     * @param onMethod whether it is on the method itself; if not, the keys of the class apply too
      */
     public <A extends Annotation> @Nullable A apply(A written, boolean onMethod) {
         return apply(written, onMethod, () -> SyntheticAnnotation.explicit(written));
@@ -231,7 +231,7 @@ public final class Overrides {
         return changes;
     }
 
-    /** The values of an annotation that is in force, and where each was set. */
+    /** Returns the values of an effective annotation, each with its origin. */
     public PolicyView view(Annotation inForce) {
         return view(inForce, origins);
     }
@@ -302,11 +302,11 @@ public final class Overrides {
     }
 
     /**
-     * The order of a method's policies, outermost first.
+     * Returns the configured order of a method's policies, outermost first.
      *
-     * @param standard the names of its policies in the order that holds if none is configured
-     * @throws SettingException if the order that is configured leaves out one of them, names one twice, or one that
-     *     does not exist; it may name policies that the method does not have
+     * @param standard the names of its policies in the default order
+     * @throws SettingException if the setting omits one of them, repeats a name, or has an unknown one; it may name
+     *     policies that the method lacks
      */
     public List<String> order(List<String> standard) {
         Setting setting = settings.isEmpty() ? null : find(target.orders(configuration));
@@ -326,12 +326,12 @@ public final class Overrides {
         return order.stream().filter(standard::contains).toList();
     }
 
-    /** What has been found so far: a sentence for messages; empty if nothing is configured. */
+    /** Lists the settings that have applied so far, for messages; empty if there are none. */
     public String usedSettings() {
         return used.stream().map(Setting::toString).collect(Collectors.joining(", "));
     }
 
-    /** Whether anything that was asked of this is configured. */
+    /** Returns whether any setting has applied so far. */
     public boolean isUsed() {
         return !used.isEmpty();
     }

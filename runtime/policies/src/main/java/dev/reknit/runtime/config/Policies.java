@@ -24,14 +24,14 @@ public final class Policies {
     private final SortedMap<String, Class<? extends Annotation>> byName = new TreeMap<>();
     private final Holding holding;
 
-    /** Says whether the annotation of a policy holds for a method. */
+    /** Finds where the annotation of a method's policy is declared. */
     @FunctionalInterface
     public interface Holding {
-        /** What it stands on for the method: itself, or a class or interface; empty if it does not hold for it. */
+        /** Returns the place of the annotation; empty if it does not apply to the method. */
         Optional<On> on(Method method, Class<? extends Annotation> annotation);
     }
 
-    /** What an annotation stands on. */
+    /** The place of an annotation. */
     public enum On {
         /** The method. */
         METHOD,
@@ -54,7 +54,7 @@ public final class Policies {
                         method.isAnnotationPresent(annotation) ? Optional.of(On.METHOD) : Optional.empty());
     }
 
-    /** The same, where annotations may come from elsewhere. */
+    /** The same, with a lookup that also finds inherited annotations. */
     public static Policies of(Collection<? extends Class<? extends Annotation>> annotations, Holding holding) {
         return new Policies(annotations, holding);
     }
@@ -63,12 +63,12 @@ public final class Policies {
         return holding.on(method, annotation).filter(place::equals).isPresent();
     }
 
-    /** The annotation of a name. */
+    /** Returns the annotation with a simple name. */
     public Optional<Class<? extends Annotation>> named(String name) {
         return Optional.ofNullable(byName.get(name));
     }
 
-    /** All of them by name, in the order of the alphabet. Unmodifiable. */
+    /** Returns all annotations by name, sorted. Unmodifiable. */
     public SortedMap<String, Class<? extends Annotation>> all() {
         return Collections.unmodifiableSortedMap(byName);
     }

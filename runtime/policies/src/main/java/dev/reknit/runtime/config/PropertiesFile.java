@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Reads the format of {@link java.util.Properties#load(java.io.Reader)}, as {@link Texts} finds out its encoding, and keeps the line of
- * each key, which that does not tell.
+ * Reads the format of {@link java.util.Properties#load(java.io.Reader)}, and unlike that method keeps the line of each
+ * key. {@link Texts} detects the encoding.
  *
  * @hidden Internal; not part of the API.
  */
@@ -28,9 +28,9 @@ public final class PropertiesFile {
     }
 
     /**
-     * Reads a file.
+     * Parses a file.
      *
-     * @throws IOException if its encoding is unknown, or an escape is malformed; the message names the line of that
+     * @throws IOException if its encoding is unknown, or an escape is malformed; the message then names the line
      */
     public static PropertiesFile read(String name, byte[] content) throws IOException {
         PropertiesFile file = new PropertiesFile(name, Texts.read(content));
@@ -55,7 +55,7 @@ public final class PropertiesFile {
         return settings;
     }
 
-    /** What may be something else than it was read as, since the file's encoding was guessed; empty if nothing. */
+    /** Describes the text that may have been misread because the encoding was guessed; empty if there is none. */
     public String doubt() {
         return doubts.isEmpty()
                 ? ""
@@ -92,7 +92,7 @@ public final class PropertiesFile {
         }
     }
 
-    /** Reads to the end of the line; whether the next continues it. */
+    /** Reads to the end of the line, and returns whether the next one continues it. */
     private boolean naturalLine(StringBuilder into) {
         while (!isAtEnd() && !isLineEnd()) {
             char next = text.charAt(at++);

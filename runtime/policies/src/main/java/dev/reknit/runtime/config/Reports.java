@@ -6,16 +6,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What has been reported, so that it is reported once. Safe for use by several threads. */
+/** Remembers reported problems, so that each is reported once. Thread-safe. */
 final class Reports {
     private final Map<String, Set<String>> keysByText = new ConcurrentHashMap<>();
 
-    /** Whether something was not reported before; it is now. */
+    /** Records a report, and returns whether it is new. */
     boolean isNew(String text, Collection<String> keys) {
         return keysByText.putIfAbsent(text, Set.copyOf(keys)) == null;
     }
 
-    /** Has whatever concerns some keys reported again if it is still so: their values have changed. */
+    /** Forgets the reports about keys whose values have changed, so that a remaining problem is reported again. */
     void forget(Set<String> keys) {
         keysByText.values().removeIf(each -> !Collections.disjoint(each, keys));
     }

@@ -12,7 +12,7 @@ import dev.reknit.runtime.internal.Redaction;
  * @hidden Internal; not part of the API.
  */
 public record Setting(String key, String value, String origin) {
-    /** Leaves out no-break spaces around key and value. */
+    /** Trims no-break spaces from the key and the value. */
     public Setting {
         key = Texts.trimmed(key);
         value = Texts.trimmed(value);

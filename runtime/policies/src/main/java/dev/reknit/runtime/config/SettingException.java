@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 public final class SettingException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
-    /** Whether the value can be used in two ways, and is in none. */
+    /** Whether the value was rejected as ambiguous. */
     private final boolean doubtful;
 
     /**
@@ -21,14 +21,14 @@ public final class SettingException extends IllegalArgumentException {
         doubtful = false;
     }
 
-    /** Creates an exception for what was found wrong with the value. */
+    /** Creates an exception from the failure to parse the value. */
     SettingException(Setting setting, IllegalArgumentException refused) {
         super(setting + ": " + refused.getMessage(), refused);
         doubtful = refused instanceof DoubtfulValueException;
     }
 
     /**
-     * Creates an exception for values that a method refuses; the message names them.
+     * Creates an exception for values that are invalid for a method; the message names them.
      *
      * @hidden Internal; not part of the API.
      */
@@ -43,7 +43,7 @@ public final class SettingException extends IllegalArgumentException {
     }
 
     /**
-     * Throws one for all that were collected; nothing if none was.
+     * Throws one exception that combines those in a list, unless it is empty.
      *
      * @hidden Internal; not part of the API.
      */
@@ -54,7 +54,7 @@ public final class SettingException extends IllegalArgumentException {
     }
 
     /**
-     * Whether the value may mean two things; else it means nothing that is allowed.
+     * Returns whether the value is ambiguous, rather than simply invalid.
      *
      * @hidden Internal; not part of the API.
      */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 record Settings(List<Source> sources) {
     /** Leaves out the sources without settings. */
     static Settings of(List<Source> sources) {
-        // A plain loop: this is part of every first call, in a JVM that is cold as a rule.
+        // A plain loop, because this runs in the first call of a new JVM.
         List<Source> some = new ArrayList<>();
         for (Source each : sources) {
             if (!each.isEmpty()) {
@@ -27,7 +27,7 @@ record Settings(List<Source> sources) {
         return new Settings(some);
     }
 
-    /** These, and weaker ones. */
+    /** Returns these sources, followed by weaker ones. */
     Settings over(List<Source> weaker) {
         List<Source> all = new ArrayList<>(sources);
         all.addAll(weaker);
@@ -38,7 +38,7 @@ record Settings(List<Source> sources) {
         return sources.isEmpty();
     }
 
-    /** What is set for the first of some keys for which any source has something; from the strongest that has. */
+    /** Returns the setting for the first key that any source has, from the strongest source that has it. */
     @Nullable
     Setting find(List<String> keys) {
         for (String key : keys) {
@@ -53,10 +53,10 @@ record Settings(List<Source> sources) {
     }
 
     /**
-     * What a stronger source sets for a less specific key, and so in vain; null if nothing.
+     * Returns a setting of a stronger source that loses because its key is less specific; null if there is none.
      *
      * @param keys the most specific first
-     * @param winner what {@link #find} gives for them
+     * @param winner the result of {@link #find} for them
      */
     @Nullable
     Setting beaten(List<String> keys, Setting winner) {
@@ -74,7 +74,7 @@ record Settings(List<Source> sources) {
         return null;
     }
 
-    /** All settings whose keys can be told. */
+    /** Returns all settings whose keys are known. */
     List<Setting> all() {
         List<Setting> all = new ArrayList<>();
         for (Source source : sources) {
@@ -103,7 +103,7 @@ record Settings(List<Source> sources) {
         return types;
     }
 
-    /** The value of each key that can be told. */
+    /** Returns the effective value of each known key. */
     Map<String, String> values() {
         Map<String, String> values = new HashMap<>();
         for (Setting each : all()) {

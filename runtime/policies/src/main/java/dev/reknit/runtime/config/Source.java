@@ -12,16 +12,15 @@ import java.util.Properties;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Where settings come from, as it was when it was read. Immutable. */
+/** An immutable snapshot of one source of settings. */
 interface Source {
-    /** What is set for a key; null if nothing is. */
+    /** Returns the setting for a key, or null. */
     @Nullable
     Setting find(String key);
 
-    /** All settings whose keys can be told; each once. */
+    /** Returns each setting whose key is known. That excludes environment variables. */
     Iterable<Setting> settings();
 
-    /** Whether it has none. */
     boolean isEmpty();
 
     /** Returns whether any key begins with a prefix. */
@@ -84,17 +83,17 @@ interface Source {
     }
 
     /**
-     * Environment variables: a key is looked for as it is, then with {@code _} for each character that is neither letter
-     * nor digit, then so in upper case (MicroProfile Config 3.1, section 5.3.1). What key a name stands for cannot be
-     * told from the name.
+     * Environment variables. A key is looked up as it is, then with {@code _} for each character that is neither letter
+     * nor digit, and then also in upper case (MicroProfile Config 3.1, section 5.3.1). The key cannot be derived from a
+     * variable's name.
      */
     record Variables(Map<String, String> byName) implements Source {
         private static final int SHORTEST = 4;
         private static final int MOST_LETTERS = 2;
 
         /**
-         * What is wrong with names that are nearly those of an attribute. Others may be for anybody: programs have variables such as
-         * {@code TIMEOUT_SECONDS} of their own.
+         * Returns a message for each name that is a near miss of an attribute. Other names may belong to the
+         * application, such as {@code TIMEOUT_SECONDS}.
          */
         List<String> misspelt(Policies policies) {
             List<String> found = new ArrayList<>();

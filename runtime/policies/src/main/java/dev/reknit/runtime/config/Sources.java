@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** All sources of a configuration, read when they are first asked for. Safe for use by several threads. */
+/** All sources of a configuration, read on first use. Thread-safe. */
 final class Sources {
     private final Inputs inputs;
     private final Supplier<Policies> policies;
@@ -25,16 +25,16 @@ final class Sources {
 
     private volatile boolean fixed;
 
-    /** What a framework has read. */
+    /** The settings that a framework has supplied. */
     private Source supplied = Source.of(List.of());
 
-    /** The sources that are the same for all class loaders; null until they are asked for. */
+    /** The sources that are the same for all class loaders; null until they are read. */
     private volatile @Nullable Settings common;
 
     /**
-     * Names the sources; nothing is read yet.
+     * Creates the sources without reading them.
      *
-     * @param events takes what is wrong with the files
+     * @param events receives the problems with files
      */
     Sources(Inputs inputs, Supplier<Policies> policies, Consumer<? super ConfigurationEvent> events) {
         this.inputs = inputs;
@@ -49,7 +49,7 @@ final class Sources {
         return common().isEmpty() && classPath.of(loader).isEmpty();
     }
 
-    /** What holds for classes of a loader. */
+    /** Returns the settings for the classes of a loader. */
     Settings of(@Nullable ClassLoader loader) {
         return fixed ? common() : common().over(classPath.of(loader));
     }
@@ -103,7 +103,7 @@ final class Sources {
         fixed = true;
     }
 
-    /** Sets values as the program does, or removes those that are null. */
+    /** Sets the application's own values, and removes those that are null. */
     synchronized void set(Map<String, @Nullable Setting> settings) {
         common();
         settings.forEach((key, setting) -> {
@@ -116,14 +116,14 @@ final class Sources {
         assemble();
     }
 
-    /** Takes settings in the place of those that were supplied before. */
+    /** Replaces the framework's settings. */
     synchronized void supply(Source settings) {
         common();
         supplied = settings;
         assemble();
     }
 
-    /** Reads the file in the working folder if it changed since, and has come to rest. */
+    /** Reads the file in the working directory if it has changed, and is no longer changing. */
     synchronized void poll() {
         if (common != null && file.isToBeRead()) {
             file.read();
@@ -131,7 +131,7 @@ final class Sources {
         }
     }
 
-    /** Reads everything anew. */
+    /** Reads all sources again. */
     synchronized void reload() {
         file.read();
         classPath.clear();
@@ -147,10 +147,10 @@ final class Sources {
         return values;
     }
 
-    /** The class loaders whose class paths were asked for; never empty. */
+    /** Returns the class loaders whose class paths were read; never empty. */
     Set<ClassLoader> loaders() {
         Set<ClassLoader> loaders = classPath.loaders();
-        // Sees no file, and so stands for what is the same for all.
+        // This loader has no file, and so represents the sources that all loaders share.
         loaders.add(ClassLoader.getPlatformClassLoader());
         return loaders;
     }

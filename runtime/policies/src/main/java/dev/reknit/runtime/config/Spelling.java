@@ -11,14 +11,14 @@ import java.util.stream.Stream;
  * @hidden Internal; not part of the API.
  */
 public final class Spelling {
-    /** Nobody writes longer names by hand; to compare them takes time and space by the square. */
+    /** Longer names are not typed by hand, and comparing them takes quadratic time and space. */
     private static final int LONGEST = 200;
 
     private Spelling() {}
 
     /**
-     * The known name nearest to a wrong one; empty if none is near, or it is longer than 200 letters. Of equals the first in the
-     * alphabet.
+     * Returns the known name closest to a wrong one; empty if none is close, or the name has more than 200 letters.
+     * Ties go to the first in alphabetical order.
      */
     public static Optional<String> nearest(String wrong, Stream<String> known) {
         if (wrong.length() > LONGEST) {

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An annotation that stands nowhere, made of values. It equals one that was written with the same values, as {@link
- * Annotation#equals} asks. Immutable.
+ * An annotation that is created from values at run time. It equals a written one with the same values, as
+ * {@link Annotation#equals} requires. Immutable.
  *
  * @hidden Internal; not part of the API.
  */
@@ -69,7 +69,7 @@ public final class SyntheticAnnotation implements InvocationHandler {
         return make(type, all, values);
     }
 
-    /** An annotation as written, but for some values. As {@link #of(Class, Map)}. */
+    /** Returns a copy of an annotation with some values changed; see {@link #of(Class, Map)}. */
     @SuppressWarnings("unchecked")
     public static <A extends Annotation> A of(A written, Map<String, ?> changes) {
         Class<A> type = (Class<A>) written.annotationType();
@@ -151,7 +151,7 @@ public final class SyntheticAnnotation implements InvocationHandler {
         int sum = 0;
         for (Map.Entry<String, Object> each : values.entrySet()) {
             Object value = each.getValue();
-            // Of a list of one element; so that an array is hashed as Arrays.hashCode does.
+            // Wrapped in an array of one element, so that an array value is hashed like Arrays.hashCode.
             int ofValue = Arrays.deepHashCode(new Object[] {value}) - 31;
             sum += (127 * each.getKey().hashCode()) ^ ofValue;
         }
@@ -194,7 +194,7 @@ public final class SyntheticAnnotation implements InvocationHandler {
         return copy;
     }
 
-    /** What an annotation has for an attribute. */
+    /** Returns the value of an attribute. */
     public static Object read(Method attribute, Annotation of) {
         try {
             return attribute.invoke(of);

@@ -8,14 +8,14 @@ import java.util.StringJoiner;
 /**
  * A method that keys may name.
  *
- * @param types the binary names by which its class may be called: that of the object, then its superclasses up to the one
- *     that declares the method
+ * @param types the binary names that keys may use for its class: the receiver class, then its superclasses up to the
+ *     declaring one
  * @param method its name
  * @param parameters the names of its parameter types with their parentheses, such as {@code (int,java.lang.String[])}
  * @hidden Internal; not part of the API.
  */
 public record Target(List<String> types, String method, String parameters) {
-    /** A method, as called on objects of a class. */
+    /** Returns the target of a method for a receiver class. */
     public static Target of(Method method, Class<?> bean) {
         List<String> types = new ArrayList<>();
         for (Class<?> each = bean; each != null && each != method.getDeclaringClass(); each = each.getSuperclass()) {
@@ -25,7 +25,7 @@ public record Target(List<String> types, String method, String parameters) {
         return new Target(List.copyOf(types), method.getName(), parameters(method));
     }
 
-    /** A guard of a class: as if it were a method without parameters. */
+    /** Returns the target of a guard, which keys name like a method without parameters. */
     public static Target ofGuard(Class<?> owner, String name) {
         return new Target(List.of(owner.getName()), name, "()");
     }
@@ -44,9 +44,9 @@ public record Target(List<String> types, String method, String parameters) {
     }
 
     /**
-     * The keys that may set an attribute, the one that wins first.
+     * Returns the keys that may set an attribute, the most specific first.
      *
-     * @param onClass whether the annotation stands on the class; only then do keys without a method concern it
+     * @param onClass whether the annotation is on the class; only then do the keys of the class apply
      */
     public List<String> keys(String policy, String attribute, boolean onClass) {
         String what = policy + "/" + attribute;

@@ -7,8 +7,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads the texts that people write for the runtime, as their editors save them: in UTF-8, or in UTF-16 where the file says so by its
- * mark. What is neither is taken for ISO 8859-1, as Java does with its own property files, if the reader can live with a guess.
+ * Decodes hand-written files: as UTF-8, or as UTF-16 if they have a byte order mark. Where the caller accepts a guess,
+ * any other file is read as ISO 8859-1, like Java's own property files.
  *
  * @hidden Internal; not part of the API.
  */
@@ -18,21 +18,21 @@ public final class Texts {
     private Texts() {}
 
     /**
-     * A text, without a byte order mark.
+     * A decoded text, without a byte order mark.
      *
-     * @param guessed whether the file is neither UTF-8 nor UTF-16, so that all but ASCII may be something else
+     * @param guessed whether the file is neither UTF-8 nor UTF-16, so that characters beyond ASCII may be wrong
      */
     public record Text(String text, boolean guessed) {
-        /** Whether part of it may be something else. */
+        /** Returns whether a part of the text may have been misread. */
         public boolean isDoubtful(String part) {
             return guessed && part.chars().anyMatch(each -> each > 127);
         }
     }
 
     /**
-     * The text of a file in which each character counts.
+     * Decodes a file without guessing.
      *
-     * @throws IOException if it is neither UTF-8 nor marked UTF-16
+     * @throws IOException if it is neither UTF-8 nor UTF-16 with a byte order mark
      */
     public static String decoded(byte[] content) throws IOException {
         Text read = read(content);
@@ -43,9 +43,9 @@ public final class Texts {
     }
 
     /**
-     * The text of a file.
+     * Decodes a file, guessing if necessary.
      *
-     * @throws IOException if it has characters of code 0, as UTF-16 without a mark has
+     * @throws IOException if it has NUL characters, as UTF-16 without a byte order mark does
      */
     public static Text read(byte[] content) throws IOException {
         Text read = decode(content);
@@ -76,7 +76,7 @@ public final class Texts {
         };
     }
 
-    /** Without the blanks at both ends that nobody sees and {@link String#strip} leaves: no-break spaces, as of web pages, and marks. */
+    /** Trims a text, including the no-break spaces and byte order marks that {@link String#strip} leaves. */
     static String trimmed(String text) {
         int from = 0;
         int to = text.length();

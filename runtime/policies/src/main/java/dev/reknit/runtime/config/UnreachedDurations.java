@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Durations of a method's policies that no attempt reaches, since {@link dev.reknit.Timeout} ends it before. Each number is allowed
- * by itself; together, one of the policies never acts. The runtime takes them from annotations as configured, the weaver from
- * class files; both ask here.
+ * Finds durations that no attempt can reach, because the method's {@link dev.reknit.Timeout} ends it first. Each value
+ * is valid by itself, but one of the policies never acts. The runtime applies this check to configured annotations, and
+ * the weaver to class files.
  *
  * @hidden Internal; not part of the API.
  */
@@ -22,7 +22,7 @@ public final class UnreachedDurations {
         this.limitNanos = timeout.nanos("value", "unit");
     }
 
-    /** What the annotation of a policy says. */
+    /** The attribute values of a policy. */
     public interface Values {
         /** The simple name of the annotation. */
         String name();
@@ -36,7 +36,7 @@ public final class UnreachedDurations {
         /** A unit. */
         ChronoUnit unit(String attribute);
 
-        /** Whether a policy for the failures of one list, but not for those of another, is for timeouts. */
+        /** Returns whether a pair of included and excluded failure lists selects timeouts. */
         boolean isForTimeouts(String on, String except);
 
         /** A duration in nanoseconds. */
@@ -50,12 +50,12 @@ public final class UnreachedDurations {
      *
      * @param policy the simple name of its annotation
      * @param attribute its name
-     * @param message what comes of it, and how to mend it
+     * @param message the consequence and the fix
      */
     public record Found(String policy, String attribute, String message) {}
 
     /**
-     * Finds them among the policies of a method.
+     * Checks the policies of a method.
      *
      * @param outermostFirst their annotations
      */
@@ -91,7 +91,10 @@ public final class UnreachedDurations {
         }
     }
 
-    /** One that takes as long as the limit is slow, and may count for more than a failure. */
+    /**
+     * Equal durations are allowed: an attempt that times out then also counts as slow, which may open the breaker
+     * sooner.
+     */
     private void checkBreaker(Values breaker) {
         long slow = breaker.nanos("slowCall", "slowCallUnit");
         if (slow > limitNanos) {

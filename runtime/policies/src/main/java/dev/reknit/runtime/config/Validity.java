@@ -5,7 +5,7 @@ import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a setting against what can be told without the method that it is for.
+ * Validates a setting as far as possible without its method.
  *
  * @hidden Internal; not part of the API.
  */
@@ -15,7 +15,7 @@ public final class Validity {
     private Validity() {}
 
     /**
-     * Checks a setting. Classes, whether a duration is a whole number of units, and what a store is told are not looked at.
+     * Checks a setting, except for class names, the units of durations, and the properties of stores.
      *
      * @return its key
      * @throws IllegalArgumentException if the key has no effect, or the value cannot be parsed
@@ -40,7 +40,7 @@ public final class Validity {
         return key;
     }
 
-    /** How often the file is looked at; 0 for never. */
+    /** Returns the polling interval of the file; 0 for never. */
     static long pollNanos(@Nullable Setting setting) {
         if (setting == null) {
             return DEFAULT_POLL_NANOS;

@@ -23,26 +23,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The text of a setting as the value of an attribute, by the attribute's type. Durations: {@link Durations}.
+ * Parses the text of a setting according to the attribute's type. See {@link Durations} for durations.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Values {
-    /** As MicroProfile Config has them, and their opposites, which it does not check. */
+    /** MicroProfile Config's values for true. The opposites are listed too, so that other texts can be rejected. */
     private static final Set<String> TRUE = Set.of("true", "yes", "y", "on", "1");
 
     private static final Set<String> FALSE = Set.of("false", "no", "n", "off", "0");
 
     private Values() {}
 
-    /** Finds classes; what it makes of them becomes the value. */
+    /** Resolves class names; its result becomes the value. */
     @FunctionalInterface
     public interface Classes {
         /**
          * Finds a class.
          *
-         * @param bound what it is to be a subtype of
-         * @throws IllegalArgumentException if there is none of that name, or it is no such subtype
+         * @param bound its required supertype
+         * @throws IllegalArgumentException if there is no such class, or it is not a subtype
          */
         Object find(String name, Class<?> bound);
     }
@@ -58,9 +58,9 @@ public final class Values {
     private static final Set<Class<?>> NUMBERS_AND_FLAGS = Set.of(int.class, long.class, double.class, boolean.class);
 
     /**
-     * The value of an attribute; for an array a list of its elements.
+     * Parses the value of an attribute; an array becomes a list.
      *
-     * @param units gives the unit in force for the attribute of a name; asked where the attribute has {@link InUnit}
+     * @param units returns the effective value of a unit attribute; called if the attribute has {@link InUnit}
      * @throws SettingException if the text is not allowed
      */
     public static Object parse(Setting setting, Method attribute, Function<String, ChronoUnit> units, Classes classes) {
@@ -124,7 +124,7 @@ public final class Values {
     }
 
     /**
-     * Whether something is switched on.
+     * Parses a boolean.
      *
      * @throws SettingException if the text is not allowed
      */
@@ -148,7 +148,7 @@ public final class Values {
                 return number;
             }
         } catch (NumberFormatException malformed) {
-            // Told below.
+            // Reported below.
         }
         throw new SettingException(setting, "allowed: a whole number from " + least + " to " + most);
     }
@@ -213,7 +213,7 @@ public final class Values {
         return elements;
     }
 
-    /** What stands between commas; nothing in an empty text. */
+    /** Splits a text at commas; an empty text has no elements. */
     static List<String> split(String text) {
         return text.isBlank()
                 ? List.of()
@@ -240,7 +240,7 @@ public final class Values {
             if (type == double.class) {
                 return number.doubleValue();
             }
-            // An exponent may make a number that takes for ever to write out.
+            // A huge exponent would take practically forever to expand.
             if (Math.abs((long) number.scale()) > 20) {
                 throw new ArithmeticException("out of range");
             }

@@ -13,10 +13,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file in the working folder, and what it said when it could last be read. For one thread at a time.
+ * The file in the working directory, with the settings from its last successful reading. Not thread-safe.
  *
- * <p>Whether it changed is told from its time of change, size and identity. A file may be seen while somebody writes
- * it; so a change counts once it has looked the same twice in a row.
+ * <p>Changes are detected by modification time, size and file identity. The file may be half written, so a change
+ * counts only once two polls in a row have found the same attributes.
  */
 final class WorkingFile {
     private final Path path;
@@ -27,7 +27,7 @@ final class WorkingFile {
     private boolean wasParsed;
     private @Nullable UnreadFile unread;
 
-    /** How a file looks from outside; {@link #ABSENT} if there is none. */
+    /** The attributes of the file; {@link #ABSENT} if there is none. */
     private record Stamp(
             @Nullable FileTime modified,
             long size,
@@ -45,16 +45,16 @@ final class WorkingFile {
     }
 
     /**
-     * Names the file; it is not looked at.
+     * Creates an instance without reading the file.
      *
-     * @param events takes that the file cannot be read, in which case what it said before still holds, or was read by a guess
+     * @param events receives that the file is unreadable, so that its previous settings remain, or that its encoding
+     *     was guessed
      */
     WorkingFile(Path path, Consumer<? super ConfigurationEvent> events) {
         this.path = path;
         this.events = events;
     }
 
-    /** What it says. */
     Source settings() {
         return settings;
     }
@@ -65,7 +65,7 @@ final class WorkingFile {
         return unread;
     }
 
-    /** Looks whether it has changed since it was read, and has come to rest. */
+    /** Returns whether the file has changed since it was read, but not since the previous poll. */
     boolean isToBeRead() {
         Stamp now = Stamp.of(path);
         boolean rests = now.equals(seen);
@@ -73,7 +73,6 @@ final class WorkingFile {
         return rests && !now.equals(read);
     }
 
-    /** Reads it. */
     void read() {
         Stamp before = Stamp.of(path);
         try {
@@ -92,7 +91,7 @@ final class WorkingFile {
             unread = exists && !wasParsed ? UnreadFile.of(path.toString(), failure) : null;
             events.accept(new ConfigurationEvent.Unreadable(path.toString(), String.valueOf(failure.getMessage())));
         }
-        // What was written while it was read is read the next time.
+        // A write during the reading makes a later poll read the file again.
         read = before;
         seen = before;
     }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class Contexts {
     private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
-    /** By class loader, as long as a class has them. */
+    /** By class loader. An entry lasts as long as any class refers to its list. */
     private static final Map<ClassLoader, WeakReference<List<ContextCarrier>>> BY_LOADER = new WeakHashMap<>();
 
     private static final ClassValue<List<ContextCarrier>> BY_CLASS = new ClassValue<>() {
@@ -107,7 +107,7 @@ public final class Contexts {
         };
     }
 
-    /** What a step gives; null if it threw, which is no concern of the application. */
+    /** Runs a carrier's step. Returns null if it throws, which must not affect the application. */
     private static <T> @Nullable T attempt(Object part, Supplier<T> step) {
         try {
             return step.get();
@@ -147,7 +147,7 @@ public final class Contexts {
         return found;
     }
 
-    /** Adds those that come up: one may be for a library that is not there. */
+    /** Adds the carriers that can be loaded; one may depend on a missing library. */
     private static void addServices(@Nullable ClassLoader loader, List<ContextCarrier> found) {
         Providers<ContextCarrier> all = new Providers<>(ContextCarrier.class, loader);
         while (true) {

@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries the mapped diagnostic context of the SLF4J that a class loader sees. That need not be one the runtime sees: with
- * the agent, it is on the boot path. So nothing here links to SLF4J.
+ * Propagates the mapped diagnostic context of a class loader's SLF4J. It uses reflection, because the runtime may not
+ * see that SLF4J: under the agent, the runtime is on the boot class path.
  */
 final class ReflectiveMdcCarrier implements ContextCarrier {
     private static final String MDC = "org.slf4j.MDC";
@@ -26,7 +26,7 @@ final class ReflectiveMdcCarrier implements ContextCarrier {
         clear = lookup.findStatic(mdc, "clear", MethodType.methodType(void.class));
     }
 
-    /** The carrier of what a class loader sees; empty if that is no SLF4J, or one without a context. */
+    /** Returns the carrier for a class loader; empty if that has no SLF4J, or one without an MDC. */
     static Optional<ContextCarrier> of(@Nullable ClassLoader loader) {
         try {
             Class<?> mdc = Class.forName(MDC, true, loader);

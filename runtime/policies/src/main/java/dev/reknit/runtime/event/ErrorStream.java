@@ -13,12 +13,12 @@ import java.util.function.Consumer;
  * @hidden Internal; not part of the API.
  */
 public final class ErrorStream implements Listener {
-    /** That of the process. */
+    /** The instance of the process. */
     public static final ErrorStream INSTANCE = new ErrorStream(ErrorStream::print);
 
     private static final int MOST = 1_000;
 
-    /** As text: a class would keep its class loader, and so an application that was stopped. */
+    /** Stored as strings, because a class would retain the class loader of a stopped application. */
     private final Map<String, Set<String>> writtenByCode = new ConcurrentHashMap<>();
 
     private final Consumer<Event> printer;
@@ -27,7 +27,7 @@ public final class ErrorStream implements Listener {
         this.printer = printer;
     }
 
-    /** Whether an event is grave enough. */
+    /** Returns whether an event is a warning or an error. */
     public static boolean takes(Event event) {
         return event.severity().compareTo(Severity.WARN) >= 0;
     }
@@ -45,7 +45,7 @@ public final class ErrorStream implements Listener {
         }
     }
 
-    /** Writes an event whatever it is. */
+    /** Writes an event, regardless of its severity and of the limits. */
     public static void print(Event event) {
         System.err.println(line(event));
         Throwable failure = LoggedFailure.of(event);

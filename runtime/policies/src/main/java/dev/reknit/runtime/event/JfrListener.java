@@ -3,9 +3,9 @@ package dev.reknit.runtime.event;
 import jdk.jfr.FlightRecorder;
 
 /**
- * Writes each event to Java's flight recorder, as {@code dev.reknit.} and the name of its record: in the category
- * "Reknit", without stack trace, which would show the same frames every time. While no recording wants them, events
- * cost a read of a field; in a Java without the recorder, the same.
+ * Writes events to the flight recorder, named {@code dev.reknit.} followed by the record's name, in the category
+ * "Reknit". They have no stack trace, which would always show the same frames. While no recording is enabled, or if the
+ * JVM has no recorder, an event costs the read of a field.
  *
  * @hidden Internal; not part of the API.
  */
@@ -29,7 +29,7 @@ public final class JfrListener implements OccurrenceListener {
         }
     }
 
-    /** Writes an event of which no call is known. */
+    /** Writes an event without a call number. */
     @Override
     public void on(Event event) {
         JfrType.of(event.getClass()).write(event, 0);

@@ -19,9 +19,9 @@ import jdk.jfr.ValueDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How events of one record are written to the flight recorder: a field for each component. A duration loses {@code
- * Nanos} from its name, since the recorder knows its unit; a failure gives its text and its class; what the recorder
- * has no type for is written as text. Made when it is first recorded.
+ * Maps an event record to a flight recorder type, with a field for each component. A duration loses the suffix
+ * {@code Nanos}, since the recorder knows its unit; a failure becomes its text and its class; other unsupported types
+ * become text. Created on first use.
  */
 final class JfrType {
     private static final String PREFIX = "dev.reknit.";
@@ -37,10 +37,10 @@ final class JfrType {
     private final List<Field> fields = new ArrayList<>();
     private final EventFactory factory;
 
-    /** One field: where its value comes from. */
+    /** A field, and the source of its value. */
     private record Field(ValueDescriptor descriptor, Method component, Reading reading) {}
 
-    /** Makes of a component what the recorder has a type for. */
+    /** Converts a component to a type that the recorder supports. */
     private interface Reading {
         @Nullable
         Object of(@Nullable Object component);
@@ -68,7 +68,7 @@ final class JfrType {
         return fields.stream().anyMatch(each -> each.descriptor().getName().equals("code")) ? "eventCode" : "code";
     }
 
-    /** Whether a recording has a use for events of a record. */
+    /** Returns whether a recording has enabled the events of a record type. */
     static boolean isRecorded(Class<? extends Event> type) {
         return type.isRecord() && of(type).isEnabled();
     }
@@ -125,7 +125,7 @@ final class JfrType {
                 new AnnotationElement(StackTrace.class, false));
     }
 
-    /** What a record is called: {@code FailedOver}, {@code ConfigurationChanged}. */
+    /** Returns the event name of a record, such as {@code FailedOver} or {@code ConfigurationChanged}. */
     static String name(Class<?> type) {
         Class<?> within = type.getDeclaringClass();
         String group = within == null || within == Event.class
@@ -134,7 +134,7 @@ final class JfrType {
         return group + type.getSimpleName();
     }
 
-    /** The kind that is named as the record; empty for one that has several kinds, none of which is. */
+    /** Returns the kind with the record's name; empty for a record that has several other kinds. */
     static Optional<Kind> kind(Class<?> type) {
         String name = name(type).replaceAll("(?<=.)([A-Z])", "_$1").toUpperCase(Locale.ROOT);
         return Arrays.stream(Kind.values())

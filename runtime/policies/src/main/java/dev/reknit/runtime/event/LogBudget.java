@@ -4,12 +4,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How many lines a source may still write: a token bucket of ten, refilled by one per second. The
- * time is an argument. Safe for use by several threads.
+ * The rate limit of one source of log lines: a token bucket of ten, refilled by one per second. The time is an
+ * argument. Thread-safe.
  *
- * <p>It is kept as the virtual scheduling form of the generic cell rate algorithm (ITU-T I.371, annex
- * A): not the tokens, but the time at which the bucket would be full. So a line that is suppressed, of
- * which an outage has many, takes no lock and writes nothing but its count.
+ * <p>It uses the virtual scheduling form of the generic cell rate algorithm (ITU-T I.371, annex A), which stores the
+ * time at which the bucket would be full. A suppressed line, of which an outage has many, therefore takes no lock and
+ * writes only its count.
  */
 final class LogBudget {
     static final int BURST = 10;
@@ -20,7 +20,7 @@ final class LogBudget {
     private final AtomicLong fullAt = new AtomicLong(UNUSED);
     private final AtomicLong suppressed = new AtomicLong();
 
-    /** Takes a line: how many were suppressed since the last one written, or -1 if this one is, too. */
+    /** Takes a token. Returns how many lines were suppressed since the last one, or -1 to suppress this one too. */
     long take(long nanoTime) {
         while (true) {
             long full = fullAt.get();

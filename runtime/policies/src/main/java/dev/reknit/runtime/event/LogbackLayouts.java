@@ -7,15 +7,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows whether Logback only writes key-value pairs beside the message, which has them already: with the layout that it has
- * without a configuration, and by a pattern with {@code %kvp}. Nothing here links to Logback.
+ * Detects Logback layouts that print key-value pairs as text, and so would repeat those in the message: the default
+ * layout, and patterns with {@code %kvp}. It uses reflection, so that the runtime does not depend on Logback.
  */
 final class LogbackLayouts {
     private static final String LOGBACK = "ch.qos.logback.classic.";
 
     private LogbackLayouts() {}
 
-    /** Whether all appenders that a line of a logger goes to write the pairs; false also if that is not known. */
+    /** Returns whether all appenders of a logger print the pairs; false also if that is unknown. */
     static boolean repeatPairs(Logger logger) {
         if (!logger.getClass().getName().startsWith(LOGBACK)) {
             return false;
@@ -63,7 +63,7 @@ final class LogbackLayouts {
                 || String.valueOf(get(layout, "getPattern")).contains("%kvp");
     }
 
-    /** What a getter gives; null if there is none. */
+    /** Calls a getter; returns null if there is none. */
     private static @Nullable Object get(Object target, String getter) throws ReflectiveOperationException {
         for (Method each : target.getClass().getMethods()) {
             if (each.getName().equals(getter) && each.getParameterCount() == 0) {

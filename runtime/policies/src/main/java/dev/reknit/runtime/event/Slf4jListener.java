@@ -13,17 +13,14 @@ import org.slf4j.helpers.NOPLogger;
 import org.slf4j.helpers.SubstituteLogger;
 
 /**
- * Writes each event as one line: headline, code, then {@code name=value} pairs. The loggers are {@code
- * reknit.} and the event's topic: {@code reknit.retry}, {@code reknit.fallback}, {@code
- * reknit.checkpoint}, {@code reknit.redundancy}, {@code reknit.weave}. A provider that
- * knows structured logging gets the pairs as such, too, unless it would write them beside the text.
+ * Logs each event as one line: headline, code, then {@code name=value} pairs. The logger is {@code reknit.} followed by
+ * the event's topic, such as {@code reknit.retry}. A provider with structured logging also gets the pairs as key-value
+ * pairs, unless it would only repeat them in the text. Works with SLF4J 1.7 and 2.
  *
- * <p>For SLF4J 1.7 and 2.
+ * <p>So that an outage cannot flood the log, each code at each site may write a burst of ten lines, and then one per
+ * second. The next line has the number of omitted ones in {@code suppressed}.
  *
- * <p>An outage must not drown the log: of each code at each site at most ten lines are
- * written at once and one more per second; the next line says in {@code suppressed} how many were left out.
- *
- * <p>Where SLF4J has no provider and so drops all lines, errors and warnings go to the {@link ErrorStream}.
+ * <p>If SLF4J has no provider, errors and warnings go to the {@link ErrorStream}.
  *
  * @hidden Internal; not part of the API.
  */
@@ -31,7 +28,7 @@ public final class Slf4jListener implements Listener {
     private final boolean knowsPairs = StructuredLine.isPossible();
     private final Map<String, Logger> loggers = new ConcurrentHashMap<>();
 
-    /** By the class that owns the site, so that they go when it does. */
+    /** By the class that owns the site, so that they are collected with it. */
     private final ClassValue<Map<List<Object>, LogBudget>> budgets = new ClassValue<>() {
         @Override
         protected Map<List<Object>, LogBudget> computeValue(Class<?> owner) {
@@ -97,7 +94,7 @@ public final class Slf4jListener implements Listener {
         }
     }
 
-    /** A logger that was asked for while SLF4J looked for a provider stands for the one that was found. */
+    /** A logger that was requested during SLF4J's initialization is a substitute for the real one. */
     static boolean dropsAll(Logger logger) {
         return logger instanceof NOPLogger || (logger instanceof SubstituteLogger early && early.isDelegateNOP());
     }

@@ -7,7 +7,7 @@ import org.slf4j.spi.DefaultLoggingEventBuilder;
 import org.slf4j.spi.LoggingEventAware;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** A line whose values the log gets as key-value pairs, too. Links to SLF4J 2, and is not to be touched where that is missing. */
+/** A log line with key-value pairs. Only {@link #isPossible} may be called unless SLF4J 2 is present. */
 final class StructuredLine {
     private static final Level[] LEVELS = {Level.DEBUG, Level.INFO, Level.WARN, Level.ERROR};
 
@@ -17,7 +17,7 @@ final class StructuredLine {
         this.builder = builder;
     }
 
-    /** Whether the SLF4J that this class sees knows pairs. */
+    /** Returns whether this SLF4J supports key-value pairs. */
     static boolean isPossible() {
         try {
             Class.forName("org.slf4j.spi.DefaultLoggingEventBuilder", false, StructuredLine.class.getClassLoader());

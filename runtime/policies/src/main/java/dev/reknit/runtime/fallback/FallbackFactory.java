@@ -6,9 +6,9 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
 
-/** The service that makes fallback policies. */
+/** Creates fallback policies. */
 public final class FallbackFactory implements PolicyFactory<Fallback> {
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by reflection. */
     public FallbackFactory() {}
 
     @Override

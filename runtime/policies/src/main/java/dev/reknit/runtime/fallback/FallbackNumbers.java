@@ -4,7 +4,7 @@ import dev.reknit.runtime.Violation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The numbers of a {@link dev.reknit.Fallback} as written, and the rules which of them are allowed. */
+/** The numeric attributes of a {@link dev.reknit.Fallback}, and their allowed ranges. */
 public record FallbackNumbers(long maxAge, long maxWeight) {
     /** Every number that is out of range; empty if all are allowed. */
     public List<Violation> violations() {

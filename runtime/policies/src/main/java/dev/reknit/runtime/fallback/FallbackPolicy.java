@@ -18,7 +18,7 @@ import dev.reknit.runtime.internal.Interrupts;
 import dev.reknit.runtime.time.Nanos;
 import org.jspecify.annotations.Nullable;
 
-/** Answers in place of a call that failed. Immutable. */
+/** Supplies a result for a failed call. Immutable. */
 final class FallbackPolicy implements Policy {
     private final FailureMatcher matcher;
     private final Fallbacks fallbacks;
@@ -141,7 +141,7 @@ final class FallbackPolicy implements Policy {
             run.publish(new FallbackUsed(run.method().site(), answer.name(), failure));
         }
         run.fallback();
-        String unread = run.rewind(); // an answer that reads it nevertheless fails, and does not take the rest for all
+        String unread = run.rewind(); // If this fails, so does a fallback that reads the argument.
         run.succeed(answer.give(run, failure));
         return Layer.AWAIT;
     }

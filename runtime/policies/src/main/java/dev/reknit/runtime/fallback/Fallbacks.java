@@ -15,18 +15,18 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What may answer for a method, most specific first. Immutable. */
+/** The fallbacks of a method, most specific first. Immutable. */
 final class Fallbacks {
     private final List<Candidate> candidates;
 
     private record Candidate(Class<? extends Throwable> failure, Answer answer) {}
 
-    /** Something that answers. */
+    /** A fallback method or handler. */
     interface Answer {
-        /** What the log calls it. */
+        /** Returns its name in the log. */
         String name();
 
-        /** Gives the answer. */
+        /** Runs the fallback. */
         @Nullable
         Object give(Run run, Throwable failure) throws Throwable;
     }
@@ -51,7 +51,7 @@ final class Fallbacks {
                         : List.of(new Candidate(Throwable.class, handler(fallback.value()))));
     }
 
-    /** What answers for a failure; null if nothing is for it. */
+    /** Returns the fallback for a failure; null if none handles its type. */
     @Nullable
     Answer forFailure(Throwable failure) {
         for (Candidate each : candidates) {
@@ -115,7 +115,7 @@ final class Fallbacks {
     private record Failed(Method method, @Nullable Object target, List<@Nullable Object> arguments, Throwable failure)
             implements FailedCall {}
 
-    /** What a framework has; asked each time, since it may have one for each request. */
+    /** Returns the container's instance. It is requested each time, because it may be scoped to a request. */
     private static @Nullable FallbackHandler<?> bean(Class<? extends FallbackHandler<?>> type) {
         return type.cast(Environment.instances().find(type));
     }

@@ -13,17 +13,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last good results of one method, by object and arguments; bounded by age and weight. Objects are held weakly and
- * told apart by identity, arguments by {@code equals}. Safe for use by several threads.
+ * A cache of the last good results of one method, by receiver and arguments, bounded by age and weight. Receivers are
+ * held weakly and compared by identity, arguments by {@code equals}. Thread-safe.
  */
 final class LastKnownGood {
     private final Clock clock;
     private volatile Bounded results;
 
-    /** Results, and the numbers that they are kept by. */
+    /** The cache with its limits. */
     private record Bounded(Cache<Key, Result> cache, long maxAgeNanos, long maxWeight) {}
 
-    /** A result; null is one, too. */
+    /** A cached result, which may be null. */
     record Result(@Nullable Object value, long atNanos) {}
 
     private static final class Key {
@@ -76,7 +76,7 @@ final class LastKnownGood {
         return new Bounded(settings.build(), maxAgeNanos, maxWeight);
     }
 
-    /** Keeps results by other numbers from now on; those kept so far stay as far as the new numbers allow. */
+    /** Applies new limits, and keeps the entries that fit them. */
     synchronized void adopt(long maxAgeNanos, long maxWeight) {
         Bounded before = results;
         if (before.maxAgeNanos() != maxAgeNanos || before.maxWeight() != maxWeight) {
@@ -91,7 +91,7 @@ final class LastKnownGood {
         results.cache().put(key(run), new Result(run.value(), clock.nanoTime()));
     }
 
-    /** The last good result of calls like one; null if there is none. */
+    /** Returns the last good result for the same receiver and arguments; null if there is none. */
     @Nullable
     Result recall(Run run) {
         return results.cache().getIfPresent(key(run));

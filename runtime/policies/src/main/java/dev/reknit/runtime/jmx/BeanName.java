@@ -7,10 +7,10 @@ import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a bean. Values are quoted, since a method has commas and parentheses in its name.
+ * The name of a bean. Values are quoted, because method names contain commas and parentheses.
  *
- * @param type what kind of bean it is
- * @param keys what it stands for, such as class and method
+ * @param type the kind of bean
+ * @param keys its subject, such as class and method
  */
 record BeanName(String type, Map<String, String> keys) {
     private static final String DOMAIN = "dev.reknit";
@@ -23,7 +23,10 @@ record BeanName(String type, Map<String, String> keys) {
         return name(properties());
     }
 
-    /** For the case that the plain name is taken: by the same class in another loader, or another copy of Reknit. */
+    /**
+     * Returns an alternative name, for when the same class in another loader or another copy of Reknit has the plain
+     * one.
+     */
     ObjectName within(@Nullable ClassLoader loader) {
         Hashtable<String, String> properties = properties();
         String named = loader == null || loader.getName() == null ? "loader" : loader.getName();

@@ -26,8 +26,8 @@ import javax.management.StandardMBean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The beans of an environment on a server. A second after a plan has taken effect, what is new is registered and what is
- * gone is taken away, on a thread of the environment's scheduler, so that no call waits for it.
+ * Keeps the beans of an environment registered on a server. It updates them a second after a plan has taken effect, on
+ * a thread of the environment's scheduler, so that no call waits for it.
  */
 final class Beans {
     private static final long DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -38,7 +38,7 @@ final class Beans {
     private final List<Registered> registered = new ArrayList<>();
     private final AtomicBoolean pending = new AtomicBoolean();
 
-    /** A bean, and what it shows. */
+    /** A registered bean and its subject. */
     private record Registered(ObjectName name, WeakReference<Object> subject) {}
 
     Beans(Environment environment, MBeanServer server) {
@@ -46,12 +46,12 @@ final class Beans {
         this.server = server;
     }
 
-    /** Shows an environment on the server of this JVM. */
+    /** Registers an environment's beans on the platform server. */
     static void onThePlatform(Environment environment) {
         new Beans(environment, ManagementFactory.getPlatformMBeanServer()).begin();
     }
 
-    /** Registers what there is, and from then on what comes. */
+    /** Registers the existing beans, and subscribes to changes. */
     void begin() {
         StandardMBean program = new DescribedBean(new ReknitView(environment), ReknitMXBean.class);
         register(new BeanName("Runtime", Map.of()), environment, program, Environment.class.getClassLoader());
@@ -66,7 +66,7 @@ final class Beans {
         }
     }
 
-    /** Registers what is new, and takes away what is gone. */
+    /** Registers new beans, and unregisters those whose subjects are gone. */
     synchronized void update() {
         pending.set(false);
         Set<Object> current = Collections.newSetFromMap(new IdentityHashMap<>());

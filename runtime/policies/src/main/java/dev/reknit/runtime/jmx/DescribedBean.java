@@ -15,7 +15,7 @@ import javax.management.StandardMBean;
  * @hidden Internal; not part of the API.
  */
 public class DescribedBean extends StandardMBean {
-    /** Creates one over an object. */
+    /** Wraps an implementation. */
     public <T> DescribedBean(T implementation, Class<T> beanInterface) {
         super(implementation, beanInterface, true);
     }

@@ -20,7 +20,7 @@ public final class JmxObserver implements Observer {
                 // This class names no type of JMX, so that it can be loaded where there is none.
                 Beans.onThePlatform(system);
             } catch (LinkageError withoutManagement) {
-                // Then nobody looks for beans either.
+                // Without JMX, there are no clients either.
             }
         }
     }

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** The latest events as lines, from when somebody first asked for them. Safe for use by several threads. */
+/** Keeps the latest events as numbered lines, starting with the first request for them. Thread-safe. */
 final class LatestEvents implements OccurrenceListener {
     private static final int MOST = 1_000;
 
@@ -57,7 +57,7 @@ final class LatestEvents implements OccurrenceListener {
         }
     }
 
-    /** The number of the latest line, and then the lines after another one. */
+    /** Returns the number of the latest line, followed by the lines after the given number. */
     synchronized List<String> after(long number) {
         List<String> found = new ArrayList<>();
         found.add(Long.toString(latest));

@@ -9,7 +9,9 @@ import java.util.function.Function;
 import javax.management.StandardMBean;
 import org.jspecify.annotations.Nullable;
 
-/** Asks something that may be gone, so that a bean does not keep the class that it shows. */
+/**
+ * Delegates a bean's methods to a weakly held subject, so that the bean does not keep its class from being unloaded.
+ */
 final class WeakBean<S> implements InvocationHandler {
     private final WeakReference<S> subject;
     private final Function<S, ?> view;
@@ -20,9 +22,9 @@ final class WeakBean<S> implements InvocationHandler {
     }
 
     /**
-     * A bean over a subject.
+     * Creates a bean for a subject.
      *
-     * @param view gives what implements the interface; must not refer to the subject itself
+     * @param view maps the subject to an implementation of the interface; must not capture the subject
      */
     static <S> StandardMBean of(S subject, Class<?> beanInterface, Function<S, ?> view) {
         Object asked = Proxy.newProxyInstance(

@@ -4,7 +4,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code ft.atomic.*} counts and measures of a method. A call that is part of another one is not counted.
+ * The {@code ft.atomic.*} meters of a method. Nested calls are not counted.
  *
  * @hidden Internal; not part of the API.
  */
@@ -22,10 +22,10 @@ public final class AtomicMeters {
     private final @Nullable Sampling sampling;
 
     /**
-     * The meters of a method; they can be read from now on.
+     * Creates and registers the meters of a method.
      *
      * @param method the full name of its class, a dot, and its name
-     * @param nanoTime the clock that calls are timed by
+     * @param nanoTime the clock that times calls
      */
     public AtomicMeters(Metrics metrics, String method, LongSupplier nanoTime) {
         set = new MeterSet(metrics, method);
@@ -42,15 +42,15 @@ public final class AtomicMeters {
         metrics.show(set);
     }
 
-    /** For how many calls the next one is to be timed; 0 if it is not. */
+    /** Returns the sampling weight of the next call; 0 if it is not timed. */
     public int pick() {
         return sampling == null || !set.countsSuccesses() ? 0 : sampling.pick();
     }
 
     /**
-     * All that a call has changed is safe.
+     * Counts a call whose changes are durable.
      *
-     * @param changed how many durable objects
+     * @param changed the number of durable objects that it changed
      */
     public void committed(int changed) {
         committed.increment();
@@ -59,49 +59,49 @@ public final class AtomicMeters {
         }
     }
 
-    /** A call took so long. */
+    /** Records the duration of a call, with its sampling weight. */
     public void took(long nanos, int timedFor) {
         duration.record(nanos, timedFor);
     }
 
-    /** A call has changed nothing. */
+    /** Counts a call that was rolled back. */
     public void rolledBack() {
         rolledBack.increment();
     }
 
-    /** Whether the changes of a call are kept is known only in the next process. */
+    /** Counts a call whose outcome only the next process can determine. */
     public void inDoubt() {
         inDoubt.increment();
     }
 
-    /** A call got an object that it had waited for. */
+    /** Records a successful wait for an object's lock. */
     public void waited(long nanos) {
         obtained.increment();
         waiting.record(nanos);
     }
 
-    /** A call has waited for an object for too long. */
+    /** Records a wait for an object's lock that timed out. */
     public void timedOut(long nanos) {
         timedOut.increment();
         waiting.record(nanos);
     }
 
-    /** A call would have waited for an object for ever. */
+    /** Counts a detected deadlock. */
     public void deadlock() {
         deadlock.increment();
     }
 
-    /** How many calls were kept. */
+    /** Returns the number of committed calls. */
     public long committed() {
         return committed.value();
     }
 
-    /** How many calls have changed nothing. */
+    /** Returns the number of calls that were rolled back. */
     public long rolledBackCalls() {
         return rolledBack.value();
     }
 
-    /** How many are in doubt. */
+    /** Returns the number of calls in doubt. */
     public long inDoubtCalls() {
         return inDoubt.value();
     }
@@ -116,12 +116,12 @@ public final class AtomicMeters {
         return obtained.value() + timedOut.value() + deadlock.value();
     }
 
-    /** How often it waited for too long. */
+    /** Returns the number of waits that timed out. */
     public long timeouts() {
         return timedOut.value();
     }
 
-    /** How often calls waited for each other in a circle. */
+    /** Returns the number of deadlocks. */
     public long deadlocks() {
         return deadlock.value();
     }

@@ -3,12 +3,12 @@ package dev.reknit.runtime.metrics;
 import java.util.function.LongSupplier;
 
 /**
- * What {@code ft.backup.*} counts and measures; to be held as long as the store is backed up.
+ * The {@code ft.backup.*} meters of a store. They exist while this object is reachable.
  *
  * @hidden Internal; not part of the API.
  */
 public final class BackupMeters {
-    /** Held, since the registry does not hold it. */
+    /** The registry holds the set only weakly. */
     private final MeterSet set;
 
     private final Counter written;
@@ -16,7 +16,7 @@ public final class BackupMeters {
     private final Counter stored;
     private final Histogram duration;
 
-    /** The meters of a store's backups, by its name; they can be read from now on. */
+    /** Creates and registers the meters for a store's name. */
     public BackupMeters(Metrics metrics, String store, LongSupplier ageSeconds) {
         set = new MeterSet(metrics, store);
         written = set.counter(Catalogue.BACKUP_RUNS, "written");
@@ -32,14 +32,14 @@ public final class BackupMeters {
         set.gauge(Catalogue.BACKUP_OFFSITE_AGE, ageSeconds);
     }
 
-    /** A backup is safe, for which so many bytes were stored. */
+    /** Records a completed backup, with its duration and the bytes that it stored. */
     public void written(long nanos, long bytes) {
         written.increment();
         stored.add(bytes);
         duration.record(nanos);
     }
 
-    /** A backup could not be made. */
+    /** Counts a failed backup. */
     public void failed() {
         failed.increment();
     }

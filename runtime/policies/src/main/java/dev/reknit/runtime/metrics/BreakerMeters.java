@@ -61,7 +61,7 @@ public final class BreakerMeters {
         }
     }
 
-    /** As its siblings write it: {@code halfOpen}. */
+    /** Returns the tag of a state in camel case, such as {@code halfOpen}. */
     private static String tag(BreakerState state) {
         String name = state.name().toLowerCase(Locale.ROOT);
         int gap = name.indexOf('_');
@@ -75,17 +75,17 @@ public final class BreakerMeters {
         return succeeded;
     }
 
-    /** An attempt that was let in has ended. */
+    /** Counts an admitted attempt. */
     public void ended(boolean success) {
         (success ? succeeded : failed).increment();
     }
 
-    /** An attempt was not let in. */
+    /** Counts a rejected attempt. */
     public void prevented() {
         prevented.increment();
     }
 
-    /** The breaker, closed before, is open. */
+    /** Counts a transition from closed to open. */
     public void opened() {
         opened.increment();
     }

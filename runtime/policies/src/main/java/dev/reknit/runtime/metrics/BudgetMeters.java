@@ -1,18 +1,18 @@
 package dev.reknit.runtime.metrics;
 
 /**
- * What {@code ft.budget.*} counts; to be held as long as the budget is in use.
+ * The {@code ft.budget.*} meters of a budget. They exist while this object is reachable.
  *
  * @hidden Internal; not part of the API.
  */
 public final class BudgetMeters {
-    /** Held, since the registry does not hold it. */
+    /** The registry holds the set only weakly. */
     private final MeterSet set;
 
     private final Counter granted;
     private final Counter refused;
 
-    /** The meters of a budget, by its name; they can be read from now on. */
+    /** Creates and registers the meters for a budget's name. */
     public BudgetMeters(Metrics metrics, String name) {
         set = new MeterSet(metrics, name);
         granted = set.counter(Catalogue.BUDGET_REQUESTS, "granted");
@@ -20,12 +20,12 @@ public final class BudgetMeters {
         metrics.show(set);
     }
 
-    /** A retry or hedge asked for its share. */
+    /** Counts a request for a retry or hedge. */
     public void asked(boolean allowed) {
         (allowed ? granted : refused).increment();
     }
 
-    /** How many were not allowed. */
+    /** Returns the number of denied requests. */
     public long refused() {
         return refused.value();
     }

@@ -36,10 +36,10 @@ public final class BulkheadMeters {
     }
 
     /**
-     * An attempt has a permit.
+     * Counts an attempt that got a permit.
      *
-     * @param waitedNanos how long it has waited for it
-     * @param timedFor how many attempts its durations stand for; 0 if they are not measured
+     * @param waitedNanos how long it waited
+     * @param timedFor its sampling weight; 0 if it is not timed
      */
     public void accepted(long waitedNanos, int timedFor) {
         accepted.increment();
@@ -48,16 +48,16 @@ public final class BulkheadMeters {
         }
     }
 
-    /** An attempt was not let in, or gave up waiting. */
+    /** Counts an attempt that was rejected or stopped waiting. */
     public void rejected() {
         rejected.increment();
     }
 
     /**
-     * A permit was given back.
+     * Records the release of a permit.
      *
      * @param nanos how long the attempt ran
-     * @param timedFor how many attempts that stands for; 0 if it is not measured
+     * @param timedFor its sampling weight; 0 if it is not timed
      */
     public void ended(long nanos, int timedFor) {
         if (timedFor > 0 && set.countsSuccesses()) {

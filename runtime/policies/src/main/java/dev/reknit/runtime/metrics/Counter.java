@@ -5,14 +5,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts. Safe for use by many threads at once; what was counted before a read that sees it is read.
+ * A monotonic counter. Thread-safe; a reading includes all increments that happened before it.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Counter implements Instrument {
     private final LongAdder count = new LongAdder();
 
-    /** What is counted for this and other counters at once. None is ever taken out, so the sum does not go down. */
+    /** Counts that are shared with other counters. None is ever removed, so the sum never decreases. */
     private final List<SuccessCount> shared = new CopyOnWriteArrayList<>();
 
     Counter() {}

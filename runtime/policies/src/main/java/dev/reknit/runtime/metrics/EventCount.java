@@ -1,24 +1,24 @@
 package dev.reknit.runtime.metrics;
 
 /**
- * Counts the events of an extension that have one record; its meter is there as long as this is.
+ * Counts the extension events of one record type. Its meter exists while this object is reachable.
  *
  * @hidden Internal; not part of the API.
  */
 public final class EventCount {
-    /** The set is held, since the registry does not hold it. */
+    /** The registry holds the set only weakly. */
     private final MeterSet set;
 
     private final Counter counter;
 
-    /** Counts into a registry. */
+    /** Creates and registers the meter. */
     public EventCount(Metrics metrics, Class<?> record) {
         set = new MeterSet(metrics, record.getName());
         counter = set.counter(Catalogue.EVENTS);
         metrics.show(set);
     }
 
-    /** There was an event. */
+    /** Counts an event. */
     public void count() {
         counter.increment();
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * What exporters have in common whose histograms take one value at a time.
+ * Shared code for exporters whose histograms record one value at a time.
  *
  * @hidden Internal; not part of the API.
  */
@@ -21,8 +21,8 @@ public final class ExportedHistograms {
     private ExportedHistograms() {}
 
     /**
-     * How often to record a value that was {@linkplain MeterListener#measured measured} for several calls. More would hold
-     * the call up; so beyond 64,000 calls a second, a histogram counts too few, in the right shares.
+     * Returns how often to record a {@linkplain MeterListener#measured sampled} value. The cap keeps the call fast;
+     * beyond 64,000 calls a second, the histogram has too few values, but the right distribution.
      */
     public static int recordings(int times) {
         return Math.min(times, MOST_RECORDINGS);

@@ -19,17 +19,17 @@ public final class HedgeMeters {
         hedgeWon = set.counter(Catalogue.HEDGE_WINS, "hedge");
     }
 
-    /** Counts attempts for which none other was started. */
+    /** Returns the counter of attempts without a hedge. */
     public Counter notHedged() {
         return notHedged;
     }
 
-    /** An attempt has ended for which none other was started. */
+    /** Counts an attempt without a hedge. */
     public void ended() {
         notHedged.increment();
     }
 
-    /** Of two, one has answered; or both have failed, the first counts as the winner then. */
+    /** Counts a hedged attempt by its winner. If both failed, the first counts as the winner. */
     public void ended(boolean byHedge) {
         hedged.increment();
         (byHedge ? hedgeWon : firstWon).increment();

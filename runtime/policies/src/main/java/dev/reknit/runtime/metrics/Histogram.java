@@ -26,15 +26,15 @@ public final class Histogram implements Instrument {
     private final LongAdder sum = new LongAdder();
     private final LongAccumulator largest = new LongAccumulator(Math::max, 0);
 
-    /** Is told of each value; null while nobody is. */
+    /** Receives each value; null if there is no receiver. */
     private volatile @Nullable Taker taker;
 
     Histogram() {}
 
-    /** Takes single values. */
+    /** Receives individual values. */
     @FunctionalInterface
     interface Taker {
-        /** Takes a value that stands for several. */
+        /** Receives a value with its sampling weight. */
         void take(long value, int times);
     }
 
@@ -42,15 +42,15 @@ public final class Histogram implements Instrument {
         taker = next;
     }
 
-    /** Takes a value; one below 0 counts as 0. */
+    /** Records a value; a negative one counts as 0. */
     public void record(long value) {
         record(value, 1);
     }
 
     /**
-     * Takes a value that stands for others, too. As {@link #record(long)}.
+     * Records a value several times.
      *
-     * @param times how often it is taken
+     * @param times its sampling weight
      */
     public void record(long value, int times) {
         long taken = Math.max(0, value);
@@ -94,7 +94,7 @@ public final class Histogram implements Instrument {
         return bucket == ROWS * ROW - 1 ? Long.MAX_VALUE : low(bucket + 1) - 1;
     }
 
-    /** How many values were taken. */
+    /** Returns the number of recorded values. */
     @Override
     public long value() {
         return distribution().count();

@@ -1,11 +1,11 @@
 package dev.reknit.runtime.metrics;
 
-/** What holds the numbers of one {@link MeterSet} behind a {@link Meter}. */
+/** The storage behind a {@link Meter}, within one {@link MeterSet}. */
 sealed interface Instrument permits Counter, Gauge, Histogram {
     /** The count or the present value. */
     long value();
 
-    /** The values; empty for what has none. */
+    /** Returns the recorded values; empty unless this is a histogram. */
     default Distribution distribution() {
         return Distribution.EMPTY;
     }

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.metrics;
 
 /**
- * What callers see of a method: {@code ft.invocations.total}.
+ * Counts the outcomes that the callers of a method see: {@code ft.invocations.total}.
  *
  * @hidden Internal; not part of the API.
  */
@@ -37,10 +37,10 @@ public final class InvocationMeters {
     }
 
     /**
-     * A call is over.
+     * Counts a finished call.
      *
-     * @param value whether the caller gets a value
-     * @param fallback whether a fallback was asked for it
+     * @param value whether it returned a value
+     * @param fallback whether a fallback was used
      */
     public void ended(boolean value, boolean fallback) {
         if (value) {

@@ -6,8 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Notes when something goes down and comes back, in all and for any window of up to a day. For the windows it keeps how things stood
- * before the first change of each minute, so what never fails costs nothing. Times are arguments. Safe for use by several threads.
+ * Records when a component fails and recovers, in total and for any window of up to a day. For the windows, it keeps a
+ * snapshot from before the first change in each minute, so a component that never fails costs nothing. Times are
+ * arguments. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -15,7 +16,7 @@ public final class Lifeline {
     /** The longest window, in nanoseconds. */
     public static final long LONGEST_WINDOW = TimeUnit.DAYS.toNanos(1);
 
-    /** In the place of a window: all that was seen. */
+    /** The window that covers the whole lifetime. */
     public static final long EVER = 0;
 
     private static final long STEP = TimeUnit.MINUTES.toNanos(1);
@@ -30,15 +31,15 @@ public final class Lifeline {
     private volatile long markedUntil;
 
     /**
-     * What was seen in some time.
+     * The totals of a period.
      *
-     * @param downNanos with an outage that goes on
+     * @param downNanos including a current outage
      */
     public record Tally(long failures, long upNanos, long repairs, long downNanos) {
-        /** Of no time. */
+        /** The totals of an empty period. */
         public static final Tally NONE = new Tally(0, 0, 0, 0);
 
-        /** With another. */
+        /** Returns the sum of two periods. */
         public Tally plus(Tally other) {
             return new Tally(
                     failures + other.failures,
@@ -56,7 +57,7 @@ public final class Lifeline {
         }
     }
 
-    /** How things stood from the last change until some time. */
+    /** A snapshot that is valid from the last change until a time. */
     private record Mark(long until, long failures, long repairs, long repairedNanos, boolean down, long changedAt) {
         Tally at(long time, long since) {
             long downNanos = repairedNanos + (down ? Math.max(0, time - changedAt) : 0);
@@ -64,7 +65,7 @@ public final class Lifeline {
         }
     }
 
-    /** Begins to watch something that works. */
+    /** Starts recording for a component that is up. */
     public Lifeline(long now) {
         this.since = now;
         this.changedAt = now;
@@ -76,21 +77,21 @@ public final class Lifeline {
         return down;
     }
 
-    /** It fails; without effect if it is down. */
+    /** Records a failure, unless the component is down. */
     public void fails(long at) {
         if (!down) {
             change(true, at);
         }
     }
 
-    /** It works; without effect if it is not down. */
+    /** Records a recovery, if the component is down. */
     public void works(long at) {
         if (down) {
             change(false, at);
         }
     }
 
-    /** It fails, and nobody will tell when it works again. */
+    /** Counts a failure whose recovery will not be reported. */
     void failsOnce(long at) {
         if (at - markedUntil >= 0) {
             mark(at);
@@ -98,7 +99,7 @@ public final class Lifeline {
         failures.increment();
     }
 
-    /** Threads may come in another order than they have read the clock in. */
+    /** Threads may arrive in a different order than they read the clock. */
     private synchronized void change(boolean fails, long at) {
         if (down == fails) {
             return;
@@ -134,9 +135,9 @@ public final class Lifeline {
     }
 
     /**
-     * What was seen.
+     * Returns the totals of a window.
      *
-     * @param windowNanos how far to look back, and up to a minute further; or {@link #EVER}
+     * @param windowNanos its length, which is extended by up to a minute; or {@link #EVER}
      */
     public synchronized Tally seen(long now, long windowNanos) {
         Mark present = standing(now);

@@ -17,13 +17,13 @@ public final class LockMeters {
         waitingDuration = set.histogram(Catalogue.LOCK_WAITING_DURATION);
     }
 
-    /** An attempt has the lock, for which it has waited so long. */
+    /** Counts an attempt that acquired the lock, and records its wait. */
     public void acquired(long waitedNanos) {
         acquired.increment();
         waitingDuration.record(waitedNanos);
     }
 
-    /** An attempt did not get it in time. */
+    /** Counts an attempt that did not acquire it in time. */
     public void rejected() {
         rejected.increment();
     }

@@ -16,7 +16,7 @@ public final class Meter {
     private final Id id;
     private final Map<String, String> tags;
 
-    /** Weak, so that a meter does not keep a class that is gone. */
+    /** Weak, so that a meter does not keep a class from being unloaded. */
     private final List<WeakReference<Instrument>> instruments = new CopyOnWriteArrayList<>();
 
     Meter(Id id) {
@@ -30,7 +30,7 @@ public final class Meter {
 
     /** The type, and the values of its tags. */
     record Id(MeterType type, List<String> tags) {
-        // Written out, because linking the generated methods slows down the first call.
+        // Written out, because linking the generated methods would slow down start-up.
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Id that && (type == that.type || type.equals(that.type)) && tags.equals(that.tags);
@@ -86,7 +86,7 @@ public final class Meter {
         instruments.clear();
     }
 
-    /** Whether what it reads is still there. */
+    /** Returns whether any of its instruments is still reachable. */
     boolean lives() {
         instruments.removeIf(each -> each.get() == null);
         return !instruments.isEmpty();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Metrics {
-    /** What listeners are told of on this thread. */
+    /** The meter whose value this thread is passing to the listeners. */
     private static final ThreadLocal<@Nullable Meter> MEASURED = new ThreadLocal<>();
 
     private final Runnable switched;
@@ -35,8 +35,8 @@ public final class Metrics {
     /**
      * Creates an empty registry.
      *
-     * @param switched is run whenever successes are counted from now on, or no longer
-     * @param broken takes listeners that throw, and what
+     * @param switched runs whenever the counting of successes is switched on or off
+     * @param broken receives each listener that throws, with its exception
      * @hidden Internal; not part of the API.
      */
     public Metrics(Runnable switched, BiConsumer<Object, Throwable> broken) {
@@ -99,7 +99,7 @@ public final class Metrics {
         }
     }
 
-    /** Nobody would tell their ends. */
+    /** Ends all outages, because no success may be reported that would end them. */
     private void endOutages() {
         for (WeakReference<MeterSet> each : sets) {
             MeterSet set = each.get();
@@ -138,7 +138,7 @@ public final class Metrics {
     }
 
     /**
-     * Lets the meters of a set be read as long as the set is in use; without effect if they can be already.
+     * Registers a set for as long as it is reachable. Idempotent.
      *
      * @hidden Internal; not part of the API.
      */
@@ -175,7 +175,9 @@ public final class Metrics {
         purge();
     }
 
-    /** A set has more meters than before. They are not named before somebody wants to know. */
+    /**
+     * Announces a set's new instruments to the subscribers. Without any, its meters are created at the next reading.
+     */
     synchronized void changed(MeterSet set) {
         if (!subscribers.isEmpty()) {
             set.each(this::collect);
@@ -220,7 +222,7 @@ public final class Metrics {
         }
     }
 
-    /** What a listener measures by being told is not told: it would never end. */
+    /** Skips the values that a listener's own calls record, which would recurse endlessly. */
     private void measured(Meter meter, long value, int times) {
         if (subscribers.isEmpty() || MEASURED.get() != null) {
             return;

@@ -4,8 +4,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * When a method was down: from a call that failed for its caller to the next that succeeded. Only while successes are counted is the
- * end known; otherwise each failed call is a failure by itself. Safe for use by several threads.
+ * The outages of a method: each lasts from a call that failed for its caller to the next that succeeded. The end is
+ * known only while successes are counted; otherwise each failed call counts as one failure. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -21,7 +21,7 @@ public final class Outages {
         this.lifeline = new Lifeline(sinceNanos);
     }
 
-    /** Has a set show what was seen of its subject. */
+    /** Adds the reliability gauges to a set. */
     public static void show(MeterSet set, Supplier<Lifeline.Tally> seen) {
         set.gauge(Catalogue.RELIABILITY_CHANGES, () -> seen.get().failures(), "down");
         set.gauge(Catalogue.RELIABILITY_CHANGES, () -> seen.get().repairs(), "up");
@@ -41,7 +41,7 @@ public final class Outages {
         }
     }
 
-    /** The method works, or nobody looks any more whether it does. */
+    /** Ends the current outage, because a call has succeeded or successes are no longer counted. */
     void end() {
         if (lifeline.isDown()) {
             lifeline.works(nanoTime.getAsLong());

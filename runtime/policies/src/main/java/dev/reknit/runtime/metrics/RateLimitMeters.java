@@ -20,7 +20,7 @@ public final class RateLimitMeters {
         return permitted;
     }
 
-    /** An attempt passed, or was not let pass. */
+    /** Counts a permitted or rejected attempt. */
     public void asked(boolean passed) {
         (passed ? permitted : rejected).increment();
     }

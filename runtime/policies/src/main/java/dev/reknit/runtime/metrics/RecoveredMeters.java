@@ -10,7 +10,7 @@ public final class RecoveredMeters {
     private final Counter kept;
     private final Counter dropped;
 
-    /** The meters of a store, by its name; they can be read from now on. */
+    /** Creates and registers the meters for a store's name. */
     public RecoveredMeters(Metrics metrics, String store) {
         set = new MeterSet(metrics, store);
         kept = set.counter(Catalogue.ATOMIC_RECOVERED, "kept");
@@ -18,7 +18,7 @@ public final class RecoveredMeters {
         metrics.show(set);
     }
 
-    /** It is known what became of a call. */
+    /** Counts an in-doubt transaction that was resolved as committed or rolled back. */
     public void settled(boolean isKept) {
         (isKept ? kept : dropped).increment();
     }

@@ -19,21 +19,21 @@ public final class RedundantMeters {
         failed = set.counter(Catalogue.REDUNDANT_CALLS, "failed");
     }
 
-    /** Counts attempts that the first answered. */
+    /** Returns the counter of attempts that the first instance answered. */
     public Counter primary() {
         return primary;
     }
 
-    /** After a failure the next is tried. */
+    /** Counts a failover. */
     public void failover() {
         failovers.increment();
     }
 
     /**
-     * An attempt of the whole is over.
+     * Counts an attempt, including its failovers.
      *
-     * @param success whether there is an answer
-     * @param first whether the last that was tried is the first
+     * @param success whether any instance answered
+     * @param first whether the last instance that was tried is the first one
      */
     public void ended(boolean success, boolean first) {
         (!success ? failed : first ? primary : alternate).increment();

@@ -13,15 +13,15 @@ public final class RetryMeters {
     private final Counter[] retried = new Counter[End.values().length];
     private final Counter[] notRetried = new Counter[End.values().length];
 
-    /** Why the last attempt of a call was not made again; the constants are the values of the tag. */
+    /** Why no further attempt was made; each constant is a value of the tag. */
     public enum End {
-        /** It gave a value that was accepted. */
+        /** The result was accepted. */
         VALUE("valueReturned"),
-        /** No retry is for its failure; or the wait was interrupted, or the caller cancelled. */
+        /** The failure does not qualify for a retry, the delay was interrupted, or the caller cancelled. */
         NOT_RETRYABLE("exceptionNotRetryable"),
-        /** No retry was left; or the budget had none. */
+        /** The retries or the budget were exhausted. */
         NO_RETRY_LEFT("maxRetriesReached"),
-        /** It would have come too late. */
+        /** The retry would have started too late. */
         TOO_LATE("maxDurationReached");
 
         private final String tag;
@@ -40,17 +40,17 @@ public final class RetryMeters {
         }
     }
 
-    /** Counts calls whose first attempt gave the value. */
+    /** Returns the counter of calls whose first attempt succeeded. */
     public Counter succeededAtOnce() {
         return notRetried[End.VALUE.ordinal()];
     }
 
-    /** An attempt is made again. */
+    /** Counts a retry. */
     public void retry() {
         retries.increment();
     }
 
-    /** A call is over; to be called once for each. */
+    /** Counts a finished call; call it once for each. */
     public void ended(boolean wasRetried, End end) {
         (wasRetried ? retried : notRetried)[end.ordinal()].increment();
     }

@@ -4,15 +4,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 
 /**
- * Picks the calls of a method that are timed, before they begin: to read a clock twice costs more than all else in a call
- * that succeeds. While there are at most a thousand calls a second, all are picked; beyond that as many at random, each of
- * which stands for as many as were passed over. What becomes of a call has no part in it, so failures and successes are
- * found in a distribution in the shares that they have. Safe for use by several threads.
+ * Selects the calls of a method to time, because reading the clock twice costs more than the rest of a successful call.
+ * Up to a thousand calls a second, all are selected. Beyond that, about as many are selected at random, each with a
+ * weight that stands for the skipped ones. The choice is made before a call begins, so failures and successes keep
+ * their proportions. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Sampling {
-    /** Each picked call stands for so many at most; a power of two. */
+    /** The maximum weight; a power of two. */
     public static final int MOST_CALLS = 16_384;
 
     private static final long WINDOW_NANOS = 100_000_000;
@@ -35,7 +35,7 @@ public final class Sampling {
         this.since = nanoTime.getAsLong();
     }
 
-    /** For how many calls the next one is to be timed; 0 if it is not. */
+    /** Returns the sampling weight of the next call; 0 if it is not timed. */
     public int pick() {
         int now = mask;
         return now == 0 || (ThreadLocalRandom.current().nextInt() & now) == 0 ? picked(now + 1) : 0;
@@ -64,7 +64,7 @@ public final class Sampling {
         mask = calls - 1;
     }
 
-    /** Picks every call until there are many. */
+    /** Selects every call again, until the rate makes sampling necessary. */
     synchronized void restart() {
         begin(nanoTime.getAsLong(), 1);
     }

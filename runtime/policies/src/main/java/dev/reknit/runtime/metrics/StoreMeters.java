@@ -3,12 +3,12 @@ package dev.reknit.runtime.metrics;
 import java.util.function.LongSupplier;
 
 /**
- * What {@code ft.store.*} counts and measures; to be held as long as the store is in use.
+ * The {@code ft.store.*} meters of a store. They exist while this object is reachable.
  *
  * @hidden Internal; not part of the API.
  */
 public final class StoreMeters {
-    /** Held, since the registry does not hold it. */
+    /** The registry holds the set only weakly. */
     private final MeterSet set;
 
     private final Counter written;
@@ -17,11 +17,11 @@ public final class StoreMeters {
     private final Histogram recovery;
 
     /**
-     * The meters of a store, by its name; they can be read from now on.
+     * Creates and registers the meters for a store's name.
      *
-     * @param ended 1 if it could not be written
-     * @param objects how many are alive
-     * @param unsaved how many calls have changed one since its last checkpoint
+     * @param ended 1 if the store has failed
+     * @param objects the number of live objects
+     * @param unsaved the number of calls that have changed an object since its last checkpoint
      */
     public StoreMeters(Metrics metrics, String name, LongSupplier ended, LongSupplier objects, LongSupplier unsaved) {
         this(metrics, name, ended, () -> 0, objects, unsaved);
@@ -47,18 +47,18 @@ public final class StoreMeters {
         metrics.show(set);
     }
 
-    /** A checkpoint was written, for which calls had to wait so long. */
+    /** Counts a checkpoint, and records how long it paused calls. */
     public void written(long pauseNanos) {
         written.increment();
         pause.record(pauseNanos);
     }
 
-    /** A checkpoint could not be written. */
+    /** Counts a failed checkpoint. */
     public void failed() {
         failed.increment();
     }
 
-    /** An object has its saved state. */
+    /** Records the duration of an object's recovery. */
     public void recovered(long nanos) {
         recovery.record(nanos);
     }

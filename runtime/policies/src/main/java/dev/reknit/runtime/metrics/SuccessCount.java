@@ -6,15 +6,15 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the calls of one plan whose first attempt succeeds and concerns no policy further. Each such call is one more in
- * a {@link Counter} of every policy, so one count serves them all. Safe for use by many threads at once.
+ * Counts the calls of one plan that succeed on the fast path. Each adds one to a {@link Counter} of every policy, so a
+ * single count serves them all. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public final class SuccessCount {
     private final LongAdder count = new LongAdder();
 
-    /** For calls that the other had no memory for a new stripe for. */
+    /** Counts the calls for which the adder could not allocate a cell. */
     private final AtomicLong rest = new AtomicLong();
 
     private final @Nullable Outages outages;
@@ -24,7 +24,7 @@ public final class SuccessCount {
         counters.forEach(each -> each.include(this));
     }
 
-    /** A call has succeeded. Never throws, since the call's result is on its way to the caller. */
+    /** Counts a call. Never throws, because the result is already on its way to the caller. */
     public void increment() {
         try {
             if (outages != null) {

@@ -25,10 +25,10 @@ public final class TimeoutMeters {
     }
 
     /**
-     * An attempt is over, or nobody waits for it any longer.
+     * Counts an attempt that has finished or was abandoned.
      *
      * @param nanos how long it took
-     * @param timedFor how many attempts its duration stands for; 0 if it is not measured
+     * @param timedFor its sampling weight; 0 if it is not timed
      */
     public void ended(boolean late, long nanos, int timedFor) {
         (late ? timedOut : inTime).increment();

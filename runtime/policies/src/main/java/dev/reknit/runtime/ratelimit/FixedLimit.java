@@ -5,13 +5,12 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * Windows one after another, each with its permits. While there are permits a call takes one and reads no clock: that a window
- * is over could only add permits, so it need not be known. The call that finds none left looks at the clock; if the
- * window is over, it begins the next, then and there. So between the beginnings of two windows there is at least one
- * length and at most as many calls as there are permits, and who is rejected, is so because that many were let in since the window
- * began, less than one length ago.
+ * A fixed-window limit. While permits remain, a call takes one without reading the clock, because the end of the window
+ * could only add permits. A call that finds none reads the clock, and starts the next window at that moment if the
+ * current one has ended. Windows therefore start at least one length apart, each admits at most its permits, and a call
+ * is rejected only if they were used up less than one length after its window began.
  *
- * <p>Lock-free; nothing is allocated but one object for each window that is used up.
+ * <p>Lock-free. It allocates one object for each exhausted window.
  */
 final class FixedLimit implements Limit {
     private volatile RateLimitSettings settings;
@@ -90,9 +89,9 @@ final class FixedLimit implements Limit {
         }
     }
 
-    /** A window; once its permits are gone it gets no others. */
+    /** A window. Once exhausted, it never gets more permits. */
     private static final class Window {
-        /** So far below 0 that no number of calls that find nothing leads there, nor back. */
+        /** So negative that the decrements of rejected calls can neither reach it nor wrap around from it. */
         private static final int SEALED = Integer.MIN_VALUE / 2;
 
         private static final VarHandle LEFT;
@@ -107,10 +106,10 @@ final class FixedLimit implements Limit {
 
         final long begin;
 
-        /** Its length; 0 for the one before the first, which is over. */
+        /** Its length; 0 for the initial placeholder, which has ended. */
         final long nanos;
 
-        /** Calls that were let in before this object was made: ever, and since {@link #begin}. */
+        /** The permits taken before this object was created: in total, and since {@link #begin}. */
         final long acceptedBefore;
 
         private final int takenBefore;
@@ -147,7 +146,7 @@ final class FixedLimit implements Limit {
             return given - Math.max(0, left);
         }
 
-        /** The one after, with the permits of one call taken. */
+        /** Returns the next window, with the permits of one call taken. */
         Window next(long now, RateLimitSettings settings, int permits) {
             return new Window(
                     now,
@@ -158,15 +157,16 @@ final class FixedLimit implements Limit {
                     Math.max(0, settings.value() - permits));
         }
 
-        /** The same, used up, as if it had begun later. */
+        /** Returns an exhausted copy with another start. */
         Window movedTo(long now) {
             return new Window(now, nanos, acceptedBefore + taken(), takenBefore + given, 0, 0);
         }
 
-        /** The same with other settings; this one has no permits any longer. */
+        /** Seals this window, and returns a copy with other settings. */
         Window resized(RateLimitSettings settings) {
             if (nanos == 0) {
-                // Another object, so that who makes the first window by old settings notices.
+                // A new object, so that a thread that is creating the first window from the old settings fails and
+                // retries.
                 return new Window(begin, 0, 0, 0, 0, 0);
             }
             int taken = given - Math.max(0, (int) LEFT.getAndSet(this, SEALED));

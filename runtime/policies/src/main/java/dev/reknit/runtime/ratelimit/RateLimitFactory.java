@@ -6,9 +6,9 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
 
-/** The service that makes rate limits. */
+/** Creates rate limit policies. */
 public final class RateLimitFactory implements PolicyFactory<RateLimit> {
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by reflection. */
     public RateLimitFactory() {}
 
     @Override

@@ -2,7 +2,7 @@ package dev.reknit.runtime.ratelimit;
 
 import dev.reknit.runtime.Description;
 
-/** A rate limit, to be looked at by JMX. */
+/** The JMX interface of a rate limit. */
 @Description("A rate limit")
 public interface RateLimitMXBean {
     @Description("Permitted calls; exact while no call is in progress")

@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The numbers of a {@link RateLimit} as written, and the rules which of them are allowed. The runtime takes them
- * from the annotation, the weaver from the class file; both ask here.
+ * The numeric attributes of a {@link RateLimit}, and their allowed ranges. The runtime fills it from the annotation and
+ * the weaver from the class file, so both apply the same rules.
  */
 public record RateLimitNumbers(
         int value, long window, ChronoUnit windowUnit, long minSpacing, ChronoUnit minSpacingUnit, RateLimitType type) {
-    /** Longer windows are of no use, and times that far apart cannot be told from earlier ones. */
+    /** Longer windows are useless, and differences of such times could overflow. */
     static final long LONGEST_NANOS = Nanos.of(36_525, ChronoUnit.DAYS);
 
     /** The values that {@code permitsParameter} may have. */

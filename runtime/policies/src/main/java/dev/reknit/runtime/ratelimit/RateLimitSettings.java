@@ -44,7 +44,7 @@ record RateLimitSettings(int value, long windowNanos, long minSpacingNanos, Rate
         return (long) Math.min(RateLimitNumbers.LONGEST_NANOS, Math.max(byRate, (double) calls * minSpacingNanos));
     }
 
-    /** The time in which one permit comes, if they come evenly; rounded up, so that they do not come too fast. */
+    /** Returns the interval between evenly spaced permits, rounded up so that the rate is not exceeded. */
     long permitNanos() {
         return (windowNanos + value - 1) / value;
     }

@@ -18,10 +18,10 @@ public final class RateLimiter implements RateLimitState {
     private volatile RateLimitSettings settings;
     private volatile Limit limit;
 
-    /** The limit, if it can do without the clock; null if not. */
+    /** The limit if it is a fixed window, which can admit calls without the clock; otherwise null. */
     private volatile @Nullable FixedLimit fixed;
 
-    /** How many calls were let in by limits of other types before. */
+    /** The permits taken from earlier limits of other types. */
     private volatile long acceptedBefore;
 
     /** Null until a call has to wait. */
@@ -61,16 +61,16 @@ public final class RateLimiter implements RateLimitState {
         }
     }
 
-    /** Lets a call in if that needs no clock; false says that {@link #take} is to be asked. */
+    /** Admits a call if that needs no clock. False means that {@link #take} must decide. */
     boolean takeQuickly() {
         FixedLimit quick = fixed;
         return quick != null && quick.takeQuickly();
     }
 
     /**
-     * Lets a call in, or does not.
+     * Tries to take permits.
      *
-     * @return {@link Limit#TAKEN}, or how many nanoseconds to wait, 1 or more, until a call may be let in
+     * @return {@link Limit#TAKEN}, or the nanoseconds, 1 or more, until they may be available
      */
     long take(int permits) {
         long wait = poll(permits);
@@ -145,8 +145,8 @@ public final class RateLimiter implements RateLimitState {
     }
 
     /**
-     * Goes on by other settings. What was let in counts on, unless the type changes or spacing comes or goes, where
-     * the limit begins anew.
+     * Applies other settings. Earlier calls still count, unless the type changes or spacing is added or removed, which
+     * restarts the limit.
      */
     synchronized void adopt(RateLimitSettings next) {
         RateLimitSettings before = settings;
@@ -178,7 +178,7 @@ public final class RateLimiter implements RateLimitState {
         return spaced ? new SpacedLimit(plain, by) : plain;
     }
 
-    /** How many permits were ever taken. Exact while there are none. */
+    /** Returns the total number of permits taken. Exact while no call is in progress. */
     @Override
     public long acceptedTotal() {
         return acceptedBefore + limit.accepted();

@@ -6,15 +6,15 @@ import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 
 /**
- * At most so many calls in every stretch of time as long as the window: the times of the last ones stand in a ring, and a
- * call is let in if the oldest is as long ago as the window. 8 bytes for each permit; O(1) and one reading of the clock per
- * call; lock-free and no allocation.
+ * A sliding-window limit. A ring holds the times of the latest calls, and a call is admitted if the oldest is at least
+ * one window old. It needs 8 bytes per permit, and O(1) time and one reading of the clock per call. Lock-free, and
+ * without allocation.
  *
- * <p>A call takes its turn, the number of calls before it, by replacing the oldest time by its own; then it, or the next who comes
- * by, moves the head on to the next turn, as in the queue of M. Michael and M. Scott ("Simple, Fast, and Practical
- * Non-Blocking and Blocking Concurrent Queue Algorithms", PODC 1996). The lowest bit of a time alternates with each
- * round of the ring and tells whether the turn was taken. The time is read after the head, so times in the ring are in
- * order, and no value comes back that another thread could take for the one it read.
+ * <p>A call's <i>turn</i> is the number of calls before it. The call takes it by replacing the oldest time with its
+ * own. Then it, or the next caller, advances the head, as in the queue of M. Michael and M. Scott ("Simple, Fast, and
+ * Practical Non-Blocking and Blocking Concurrent Queue Algorithms", PODC 1996). The lowest bit of an entry alternates
+ * with each round of the ring, and shows whether the turn was taken. The clock is read after the head, so the times in
+ * the ring are ordered, and there is no ABA problem.
  */
 final class RollingLimit implements Limit {
     private volatile Ring current;
@@ -119,7 +119,7 @@ final class RollingLimit implements Limit {
     }
 
     private static final class Ring {
-        /** In the place of the oldest time: nobody takes this turn, a new ring is on its way. */
+        /** Replaces the oldest time while the ring is being replaced, so that no call can take that turn. */
         static final long SEALED = 1L << 62;
 
         private static final VarHandle WORD = MethodHandles.arrayElementVarHandle(long[].class);
@@ -167,7 +167,7 @@ final class RollingLimit implements Limit {
             return ((word ^ round) & 1) == 0;
         }
 
-        /** How long after the time in a word something else was, in nanoseconds; right up to 146 years. */
+        /** Returns the nanoseconds from the time in a word to another time; correct up to 146 years. */
         static long between(long word, long time) {
             return ((time << 1) - (word & ~1L)) >> 1;
         }
@@ -184,7 +184,7 @@ final class RollingLimit implements Limit {
             HEAD.compareAndSet(this, turn, turn + 1);
         }
 
-        /** Has no further turn taken; returns how many were. */
+        /** Prevents further turns, and returns how many were taken. */
         long seal() {
             while (true) {
                 long turn = head;
@@ -198,7 +198,7 @@ final class RollingLimit implements Limit {
             }
         }
 
-        /** What a sealed ring knows of the latest calls, none later than now. */
+        /** Copies the latest calls of a sealed ring, with their times capped at now. */
         Ring copy(RateLimitSettings to, int capacity, long turns, long now) {
             int kept = (int) Math.min(turns, Math.min(words.length, to.value()));
             Ring copy = new Ring(to, capacity, acceptedBefore + turns - kept);
@@ -211,7 +211,7 @@ final class RollingLimit implements Limit {
             return copy;
         }
 
-        /** One time in 146 years looks like the seal and is taken for the one before, never one to come. */
+        /** One time in 146 years would equal the seal. It is moved back by a nanosecond, never forward. */
         private static long word(long time, long round) {
             long word = time << 1 | (round & 1);
             return word == SEALED ? word - 2 : word;

@@ -5,11 +5,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A token bucket: a permit comes every so often and is kept while nobody needs it, up to a number.
- * The state is one number, the time at which the bucket will be full again if nobody comes: a call moves it on by
- * the time that one permit takes to come, and is let in if it is then not further away than an empty bucket takes to fill.
- * (The generic cell rate algorithm in its form of virtual scheduling, ITU-T I.371, annex A.) Lock-free, no
- * allocation, one reading of the clock per call.
+ * A token bucket, implemented as the generic cell rate algorithm in its virtual scheduling form (ITU-T I.371, annex A).
+ * The state is one number: the time at which the bucket would be full without further calls. A call advances it by the
+ * interval of one permit, and is admitted if it is then no further ahead than the time to fill an empty bucket.
+ * Lock-free, without allocation, and with one reading of the clock per call.
  */
 final class SmoothLimit implements Limit {
     private final LongAdder accepted = new LongAdder();
@@ -28,11 +27,11 @@ final class SmoothLimit implements Limit {
                 Thread.onSpinWait();
                 continue;
             }
-            // Read after the state, so the bucket is nowhere later.
+            // Read after the state, so that no time in the state is based on a later reading.
             long now = clock.nanoTime();
             long missing = Math.max(0, full - now);
             if (missing > bucket.fillNanos) {
-                // The clock went back: nothing takes longer than to fill an empty bucket.
+                // The clock went back. The wait is capped at the time to fill an empty bucket.
                 missing = bucket.fillNanos;
             }
             long cost = bucket.permitNanos * Math.min(permits, bucket.capacity);
@@ -48,7 +47,7 @@ final class SmoothLimit implements Limit {
         }
     }
 
-    /** Keeps the permits that are there, as far as the bucket holds them. */
+    /** Keeps the available permits, up to the new capacity. */
     @Override
     public void adopt(RateLimitSettings settings, Clock clock) {
         Bucket old = current;
@@ -70,13 +69,13 @@ final class SmoothLimit implements Limit {
     }
 
     private static final class Bucket {
-        /** Instead of a time: nobody takes a permit, a new bucket is on its way. */
+        /** Replaces the time while the bucket is being replaced, so that no call can take a permit. */
         static final long SEALED = 1L << 62;
 
-        /** How long one permit takes to come. */
+        /** The interval between permits. */
         final long permitNanos;
 
-        /** How long all take. */
+        /** The time to fill an empty bucket. */
         final long fillNanos;
 
         final int capacity;
@@ -89,7 +88,7 @@ final class SmoothLimit implements Limit {
             full = new AtomicLong(time(now + fillNanos - (long) (permits * permitNanos)));
         }
 
-        /** One time in 584 years looks like the seal and is taken for the one before. */
+        /** One time in 584 years would equal the seal, and is moved back by a nanosecond. */
         static long time(long time) {
             return time == SEALED ? time - 1 : time;
         }

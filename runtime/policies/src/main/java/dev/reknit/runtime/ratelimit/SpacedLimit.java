@@ -3,14 +3,14 @@ package dev.reknit.runtime.ratelimit;
 import dev.reknit.runtime.time.Clock;
 
 /**
- * Lets a call in if another limit does and the last one is long enough ago. A call that may pass takes a lock: two
- * conditions are to change together, and calls that keep a distance do not crowd.
+ * Adds a minimum spacing between calls to another limit. A call that may be admitted takes a lock, because both
+ * conditions must change together, and spaced calls rarely contend.
  */
 final class SpacedLimit implements Limit {
     private final Limit limit;
     private volatile long spacingNanos;
 
-    /** When the last call was let in; written under the lock, and true in both only if there was one. */
+    /** When the last call was admitted, if there was one. Written under the lock. */
     private volatile long last;
 
     private volatile boolean any;
@@ -22,7 +22,7 @@ final class SpacedLimit implements Limit {
 
     @Override
     public long take(int permits, Clock clock) {
-        // Spares those who come too soon the lock.
+        // Rejects early calls without the lock.
         long wait = tooSoon(clock);
         return wait > 0 ? wait : takeAlone(permits, clock);
     }
@@ -40,7 +40,7 @@ final class SpacedLimit implements Limit {
         return wait;
     }
 
-    /** How long the next call has to wait for the sake of distance; 0 or less for not at all. */
+    /** Returns the remaining spacing; 0 or less if there is none. */
     private long tooSoon(Clock clock) {
         if (!any) {
             return 0;

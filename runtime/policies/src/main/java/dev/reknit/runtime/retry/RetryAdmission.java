@@ -4,7 +4,7 @@ import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.time.Watch;
 import org.jspecify.annotations.Nullable;
 
-/** Notes by when the retries of a call are to end, for the call to know, too, and counts it for a budget. */
+/** Counts a call for the retry budget, and starts its {@code maxDuration}, which the body sees as a deadline. */
 record RetryAdmission(RetryPolicy policy, Watch watch) implements Admission {
     /** The ticket of a call that is not timed. */
     private static final long UNTIMED = 1;

@@ -5,8 +5,8 @@ import dev.reknit.runtime.Run;
 import dev.reknit.runtime.time.Watch;
 
 /**
- * By when the retries of one call are to end, for calls within to know, too: where the caller waits, as a call that
- * its thread is within; else as a deadline of its own, since threads change.
+ * The {@code maxDuration} of one call, which nested calls see as a deadline. A blocking call registers it with the
+ * {@link Watch} of its thread. An asynchronous call changes threads, and so keeps a {@link Deadline}.
  */
 final class RetryDeadline {
     private static final long NONE = 0;
@@ -17,10 +17,10 @@ final class RetryDeadline {
     private Deadline deadline = Deadline.NONE;
 
     /**
-     * Takes over from the admission.
+     * Continues the deadline that the admission has started, if any.
      *
-     * @param mostNanos how long retries may begin; 0 for no limit
-     * @param begun the ticket of a call that has begun; 0 or less if it has not
+     * @param mostNanos the time within which retries may begin; 0 for no limit
+     * @param begun the admission's ticket from the watch; 0 or less if there is none
      */
     RetryDeadline(Run run, long mostNanos, long begun) {
         this.run = run;
@@ -35,7 +35,7 @@ final class RetryDeadline {
     }
 
     /**
-     * Begins, if it has not.
+     * Starts the deadline, unless it has started.
      *
      * @return the time left, in nanoseconds; {@link Watch#NEVER} if there is no limit
      */
@@ -57,7 +57,7 @@ final class RetryDeadline {
         return mostNanos;
     }
 
-    /** The call is over. */
+    /** Unregisters the call from the watch. */
     void end() {
         if (ticket != NONE) {
             boolean always = watch().leave(ticket);

@@ -6,9 +6,9 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
 
-/** The service that makes retry policies. */
+/** Creates retry policies. */
 public final class RetryFactory implements PolicyFactory<Retry> {
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by reflection. */
     public RetryFactory() {}
 
     @Override

@@ -28,7 +28,7 @@ final class RetryLayer implements Layer {
     private boolean retried;
     private boolean counted;
 
-    /** The latest failures before the last one, oldest first; at most as many as are attached to it. */
+    /** The most recent earlier failures, oldest first, to be added to the last as suppressed. */
     private @Nullable Deque<Throwable> earlier;
 
     RetryLayer(RetryPolicy policy, Run run, long ticket) {
@@ -122,7 +122,7 @@ final class RetryLayer implements Layer {
             return PASS;
         }
         if (run.failure() == null) {
-            run.memory().clear(); // Another result is wanted.
+            run.memory().clear(); // The result was rejected, so the next attempt is a new call.
         }
         keep(run.failure());
         retried = true;
@@ -150,7 +150,7 @@ final class RetryLayer implements Layer {
         return null;
     }
 
-    /** Why a retry after a wait would begin too late; null if it would not. */
+    /** Returns why a retry after a delay would start too late; null if it would not. */
     private @Nullable String tooLate(long wait) {
         DurableAttempts step = run.durableAttempts();
         if (step != null) {
@@ -163,12 +163,12 @@ final class RetryLayer implements Layer {
         if (wait > own) {
             return "maxDuration would be exceeded";
         }
-        // Asked first, so that time that passes in between does not make ours the later one.
+        // The enclosing deadline was read first, so elapsed time cannot make it seem the earlier of two equal ones.
         boolean outerIsEarlier = all < own && !run.method().isIntercepted();
         return outerIsEarlier && wait >= all ? "deadline would be exceeded" : null;
     }
 
-    /** The outcome is one that no retry is for. */
+    /** Ends a call whose outcome does not qualify for a retry. */
     private void ended(End end) {
         count(end);
         attachEarlier();

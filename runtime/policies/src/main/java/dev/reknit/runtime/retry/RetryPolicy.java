@@ -23,7 +23,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a call again; the decisions are {@link RetryLayer}'s. Immutable. */
+/** The policy of {@link Retry}; {@link RetryLayer} decides for each call. Immutable. */
 final class RetryPolicy implements Policy {
 
     static final long DEFAULT_MAX_DURATION_NANOS = Nanos.of(180, ChronoUnit.SECONDS);
@@ -39,10 +39,10 @@ final class RetryPolicy implements Policy {
     private final boolean intercepted;
     private final boolean exposesAttempt;
 
-    /** Whether the annotation is for all methods of a class, so that calls of one another are one call to it. */
+    /** Whether the annotation is on the class, so that nested calls on one object share their retries. */
     private final boolean ofClass;
 
-    /** Tells what the class says from what others say. */
+    /** Identifies a class-level annotation by its values, for {@link GivenUp}. */
     private final int said;
 
     RetryPolicy(Retry retry, PlanContext context) {
@@ -89,15 +89,15 @@ final class RetryPolicy implements Policy {
     }
 
     /**
-     * Whether calls are timed from their beginning: where somebody wrote a duration. With the default the clock
-     * starts at the first failure, since to read it costs 25 ns, twenty times the rest of a call.
+     * Returns whether {@code maxDuration} counts from the start of a call, as it does if it was set. The default counts
+     * from the first failure, because reading the clock costs 25 ns, twenty times the rest of a call.
      */
     boolean timesCalls() {
         return settings.maxDurationNanos() != 0
                 && (intercepted || settings.maxDurationNanos() != DEFAULT_MAX_DURATION_NANOS);
     }
 
-    /** Whether results are looked at. */
+    /** Returns whether {@link Retry#on} tests results. */
     boolean testsResults() {
         return again != null;
     }
@@ -116,7 +116,7 @@ final class RetryPolicy implements Policy {
         }
     }
 
-    /** The name of the budget that has no retry left to give; null if there is none, or it has given one. */
+    /** Takes a retry from the budget. Returns the budget's name if it is exhausted, and otherwise null. */
     @Nullable
     String usedUp(Run run) {
         return budget == null || budget.withdraw(run.environment()) ? null : budgetName;
@@ -134,13 +134,16 @@ final class RetryPolicy implements Policy {
         return waits;
     }
 
-    /** Whether a call that this one made on the same object has given up on the failure already, under the same annotation. */
+    /**
+     * Returns whether a nested call on the same object has exhausted its retries on this failure, under the same
+     * annotation.
+     */
     boolean wasGivenUpWithin(Run run) {
         Throwable failure = run.failure();
         return ofClass && failure != null && GivenUp.remove(failure, run, said);
     }
 
-    /** A call has given up. */
+    /** Records that a call has exhausted its retries, for the calls around it. */
     void givesUp(Run run) {
         Throwable failure = run.failure();
         if (ofClass && failure != null) {
@@ -148,7 +151,7 @@ final class RetryPolicy implements Policy {
         }
     }
 
-    /** Whether the outcome of an attempt calls for another. */
+    /** Returns whether the outcome of an attempt qualifies for a retry. */
     boolean callsForRetry(Run run) throws Throwable {
         Throwable failure = run.failure();
         if (failure == null) {
@@ -162,7 +165,10 @@ final class RetryPolicy implements Policy {
                 && mayHelp(failure, RefusedCallException.class);
     }
 
-    /** Whether another attempt may help though a failure of a kind that calls for none has led to this one: only if the annotation lists that very class. */
+    /**
+     * Returns false if the failure was caused by a type that is not retried, unless {@code retryOn} lists exactly that
+     * type.
+     */
     private boolean mayHelp(Throwable failure, Class<? extends Throwable> kind) {
         return !FailureMatcher.isCausedBy(failure, kind) || matcher.lists(kind);
     }

@@ -40,7 +40,7 @@ record RetrySettings(
         Violation.refuseAny(RetryNumbers.jitterViolations(retry.jitterRatio()), "Retry", "");
         boolean grows = retry.backoff() != Backoff.FIXED;
         return new RetrySettings(
-                // One attempt more than that cannot be counted, nor lived through.
+                // The number of attempts would overflow, and is unlimited in practice.
                 retry.maxRetries() == Integer.MAX_VALUE ? -1 : retry.maxRetries(),
                 Nanos.of(retry.delay(), retry.delayUnit()),
                 Nanos.of(retry.maxDuration(), retry.durationUnit()),

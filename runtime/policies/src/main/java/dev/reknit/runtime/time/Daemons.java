@@ -4,18 +4,18 @@ import java.security.AccessController;
 import java.security.PrivilegedAction;
 
 /**
- * Makes the runtime's own threads: daemons that keep nothing of the call in which they happen to be made.
+ * Creates the runtime's threads: daemons that retain nothing of the call that happens to create them.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Daemons {
     private Daemons() {}
 
-    /** A thread, not started, without thread locals and context class loader of its maker. */
+    /** Returns an unstarted thread without inherited thread locals and without a context class loader. */
     @SuppressWarnings("removal")
     public static Thread create(String name, Runnable task) {
-        // Up to Java 23 a thread keeps the protection domains of all frames of its maker, and by them their class
-        // loaders, for as long as it lives; within doPrivileged they are this class's alone.
+        // Up to Java 23, a thread retains the protection domains of its creator's frames, and so their class loaders.
+        // Within doPrivileged, it retains only this class's.
         return AccessController.doPrivileged(new Creation(name, task));
     }
 

@@ -5,19 +5,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place for one call of one thread in a {@link FrameTable}. Its value is its state: the lowest two bits
- * say which,
+ * A slot of a {@link FrameTable} for one call of one thread. Its value is its state, selected by the lowest two bits:
  *
  * <ul>
- *   <li>{@link #IDLE}: no call; the other bits are the version of the ownership, which never comes again;
- *   <li>{@link #WATCHED}: a call whose thread is interrupted at the deadline, which is the other bits;
- *   <li>{@link #BOUND}: a call with a deadline at which nothing is done;
+ *   <li>{@link #IDLE}: no call; the other bits are the version of the ownership, which is never reused;
+ *   <li>{@link #WATCHED}: a call that is interrupted at its deadline, which the other bits hold;
+ *   <li>{@link #BOUND}: a call with a deadline, but without an interrupt;
  *   <li>{@link #BUSY}: {@link #TAKEN_OVER}, {@link #FIRING} or {@link #FIRED}.
  * </ul>
  *
- * <p>A frame keeps its owner from call to call, so that a call writes one word at either end. A thread that
- * sees the state idle and then itself as the owner, and replaces that very state, still owns it: the owner is only changed
- * in a state that leads to another version. It is known weakly, so a frame keeps no thread alive.
+ * <p>A frame keeps its owner between calls, so a call writes one word on entry and one on exit. A thread that reads an
+ * idle state, finds itself the owner, and replaces that state by compare-and-set still owns the frame, because every
+ * change of owner creates a new version. The owner is held weakly.
  */
 class Frame extends AtomicLong {
     static final int STATUS = 3;
@@ -89,7 +88,7 @@ class Frame extends AtomicLong {
         return isRunning(state) && compareAndSet(state, idle);
     }
 
-    /** Begins a call of another thread than the owner; false if the frame is in use. */
+    /** Begins a call and makes its thread the owner; false if the frame is in use. */
     final boolean takeOver(Thread me, long running) {
         long state = get();
         if (!isIdle(state) || !compareAndSet(state, TAKEN_OVER)) {
@@ -105,13 +104,13 @@ class Frame extends AtomicLong {
         return owner.refersTo(thread);
     }
 
-    /** Whether the owner will not come back. */
+    /** Returns whether the owner has terminated, or there is none. */
     final boolean isForsaken() {
         Thread thread = owner.get();
         return thread == null || !thread.isAlive();
     }
 
-    /** Interrupts the thread, if its call is still the one whose state was seen. */
+    /** Interrupts the owner, if the frame is still in the given state. */
     final void fire(long seen) {
         if (!compareAndSet(seen, FIRING)) {
             return;
@@ -123,13 +122,13 @@ class Frame extends AtomicLong {
                 thread.interrupt();
             }
         } catch (Throwable ofTheThread) {
-            // A subclass may do as it likes; the call is over time all the same.
+            // A subclass of Thread may throw; the call has timed out regardless.
         } finally {
             set(FIRED);
         }
     }
 
-    /** Whether the owner's time is up; waits until it has been interrupted if so. */
+    /** Returns whether the owner's call has timed out, waiting until its interrupt has been delivered. */
     final boolean hasFired() {
         long state = get();
         while (state == FIRING) {
@@ -139,14 +138,14 @@ class Frame extends AtomicLong {
         return state == FIRED;
     }
 
-    /** Ends the call of the owner, which has fired; whether the thread's interrupt flag is to be cleared. */
+    /** Ends a call that has timed out, and returns whether the thread's interrupt flag must be cleared. */
     final boolean endFired() {
         boolean mine = interrupted;
         set(idle);
         return mine;
     }
 
-    /** The owner's interrupt flag, which another frame had set, is set on behalf of this one, which has fired. */
+    /** Makes this timed-out frame responsible for the interrupt flag that another frame had set. */
     final void inherit() {
         interrupted = true;
     }
@@ -156,7 +155,7 @@ class Frame extends AtomicLong {
         return !isIdle(state) && state != TAKEN_OVER && owner.refersTo(thread);
     }
 
-    /** Keeps what different threads write a hundred bytes apart. */
+    /** Prevents false sharing between the frames of different threads. */
     static final class Padded extends Frame {
         private static final long serialVersionUID = 1;
 

@@ -5,14 +5,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Frames by thread: open addressing with double hashing of the thread's id. Nothing is
- * registered with a thread, so any number of virtual ones may come, and nothing of them stays but a frame
- * that the next may have.
+ * A table of frames by thread, with open addressing and double hashing of the thread's id. Nothing is stored in a
+ * thread, so any number of virtual threads can use it, and each leaves only a reusable frame.
  *
- * <p>A call takes, in this order: an idle frame that its thread had before, one that nobody had or whose thread has ended,
- * both within a few probes; the same in a table twice as large, up to {@link #COMFORTABLE}; any idle
- * one. Frames stay where they are when the table grows, so their index is a ticket. A thread finds its own
- * calls again by probing as it would have in each size that the table had.
+ * <p>A call takes the first available of: an idle frame of its own thread; one without a living owner, both within a
+ * few probes; the same in a table twice as large, up to {@link #COMFORTABLE}; any idle frame. Frames keep their index
+ * when the table grows, so it serves as a ticket. A thread finds its calls by repeating its probes for each size that
+ * the table has had.
  */
 final class FrameTable {
     private static final int SMALLEST = 64;
@@ -25,7 +24,9 @@ final class FrameTable {
 
     private volatile Frame[] frames = grown(new Frame[0], SMALLEST);
 
-    /** Whether a call was ever found a frame beyond its probes. A thread needs to know only of its own. */
+    /**
+     * Whether any call has taken a frame outside its probes. Not volatile: a thread only needs to see its own write.
+     */
     private boolean strays;
 
     /** All frames, the length a power of two; not to be changed. */
@@ -33,12 +34,12 @@ final class FrameTable {
         return frames;
     }
 
-    /** Where the probes of a thread begin in a table of a size; sequential ids are spread evenly. */
+    /** Returns the first probe of a thread in a table of a size. Sequential ids are spread evenly. */
     static int home(Thread thread, int length) {
         return hash(thread) & length - 1;
     }
 
-    /** A probe of a thread: its home is the first; adjacent ones would all be taken in the older half of the table. */
+    /** Returns a thread's n-th probe. Linear probing would find the older half of the table full. */
     private static int probe(int hash, int number, int length) {
         int step = hash >>> 16 | 1;
         return hash + number * step & length - 1;
@@ -90,7 +91,7 @@ final class FrameTable {
         return -1;
     }
 
-    /** Whether it is the thread's own calls, one within another, that leave no room. */
+    /** Returns whether the thread's own nested calls occupy at least half of its probes. */
     private static boolean isNested(Frame[] all, Thread me) {
         int hash = hash(me);
         int own = 0;
@@ -128,7 +129,7 @@ final class FrameTable {
         return frames;
     }
 
-    /** The frames in which a thread's calls are, in no order, perhaps more than once. */
+    /** Returns the frames of a thread's calls, in any order and possibly with duplicates. */
     List<Frame> of(Thread thread) {
         Frame[] all = frames;
         List<Frame> found = List.of();

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Durations in nanoseconds, and what annotations and messages have for them.
+ * Converts durations to nanoseconds, and formats them for messages.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Nanos {
-    /** From the coarsest, with what stands for each in texts. */
+    /** The units with their suffixes, coarsest first. */
     private static final List<Map.Entry<ChronoUnit, String>> UNITS = List.of(
             Map.entry(ChronoUnit.DAYS, "d"),
             Map.entry(ChronoUnit.HOURS, "h"),
@@ -23,7 +23,7 @@ public final class Nanos {
 
     private Nanos() {}
 
-    /** So many units in nanoseconds; {@link Long#MAX_VALUE}, which is 292 years, for what is longer. */
+    /** Converts an amount to nanoseconds, saturating at {@link Long#MAX_VALUE}, which is 292 years. */
     public static long of(long amount, ChronoUnit unit) {
         try {
             return amount == 0
@@ -34,7 +34,7 @@ public final class Nanos {
         }
     }
 
-    /** As messages show them, and as they may be configured: {@code 250ms}, {@code 9.818s}, {@code 2m}. */
+    /** Formats a duration in the syntax of the configuration: {@code 250ms}, {@code 9.818s}, {@code 2m}. */
     public static String text(long nanos) {
         for (Map.Entry<ChronoUnit, String> each : UNITS) {
             long length = each.getKey().getDuration().toNanos();

@@ -9,9 +9,9 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The machine's own time. One daemon thread waits for what is scheduled and hands it to a {@link WorkerPool}, so that
- * no task waits for one that blocks, nor for code of the application in a pool of its own. All threads are started by
- * the first use.
+ * The system clock and scheduler. One daemon thread waits for scheduled tasks and passes them to a {@link WorkerPool},
+ * so a blocked task delays no other, and none depends on a pool that the application uses. All threads start on first
+ * use.
  *
  * @hidden Internal; not part of the API.
  */
@@ -21,12 +21,12 @@ public final class SystemTime implements Clock, Scheduler {
 
     private volatile @Nullable IntConsumer exhausted;
 
-    /** Whether it will be looked whether there are enough threads. */
+    /** Whether a call of {@link WorkerPool#relieve} is scheduled. */
     private final AtomicBoolean relieving = new AtomicBoolean();
 
     private SystemTime() {}
 
-    /** Has somebody told when tasks are late since as many threads as there may be are busy, and how many that are. */
+    /** Sets the listener that receives the number of threads when the pool is exhausted and tasks are late. */
     public void onExhausted(IntConsumer listener) {
         exhausted = listener;
     }

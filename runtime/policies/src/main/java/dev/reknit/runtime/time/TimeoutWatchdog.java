@@ -6,24 +6,23 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watch over calls in the machine's own time. A call allocates nothing and costs, beside reading the
- * clock, one atomic write at either end. A daemon thread looks through the frames when the earliest deadline that it knew has
- * come, and sleeps until the next; while no call is watched it parks without limit.
+ * The watch for the system clock. A call allocates nothing; it costs a reading of the clock, and one atomic write each
+ * on entry and exit. A daemon thread scans the frames at the earliest deadline that it knows, and then sleeps until the
+ * next. While no call is watched, it parks indefinitely.
  *
- * <p>A call wakes that thread only if it is to end before the thread means to wake up. As most calls end long
- * before their deadline, the thread sleeps through thousands of them, and wakes at most about once in the shortest time
- * that is asked for.
+ * <p>A call wakes the thread only if its deadline precedes the planned wake-up. Most calls end long before their
+ * deadline, so the thread sleeps through thousands of them, and wakes about once per shortest timeout at most.
  *
- * <p>No wake-up is lost: a call writes its deadline and then reads when the thread will wake; the thread writes when it
- * will wake and then reads the deadlines once more. All four are volatile, so one of the two sees the other
- * (Dekker's argument). No call is interrupted that is not over its time, nor anything after it: the thread replaces the
- * very state that holds the deadline it compared, and a call that finds it replaced waits until the interrupt has been sent.
+ * <p>No wake-up is lost. A call writes its deadline and then reads the wake-up time; the thread writes the wake-up time
+ * and then reads the deadlines again. All four accesses are volatile, so at least one side sees the other (Dekker's
+ * argument). No interrupt is early or hits later code: the thread replaces exactly the state whose deadline it
+ * compared, and a call that finds its state replaced waits until the interrupt has been delivered.
  */
 final class TimeoutWatchdog implements Watch {
     /** Deadlines are counted from here, so that 62 bits hold them. */
     private static final long ORIGIN = System.nanoTime();
 
-    /** The thread is looking through the frames. */
+    /** The wake-up time while the thread is scanning the frames. */
     static final long AWAKE = Long.MIN_VALUE;
 
     private static final VarHandle WAKE_UP;
@@ -40,22 +39,22 @@ final class TimeoutWatchdog implements Watch {
 
     private final FrameTable table = new FrameTable();
 
-    /** When the thread will wake up of itself. */
+    /** The planned wake-up time of the thread. */
     private volatile long wakeUp = NEVER;
 
-    /** Null until a call is watched; handed on by writing {@link #wakeUp}. */
+    /** Null until a call is watched; published by writing {@link #wakeUp}. */
     private @Nullable Thread thread;
 
     /**
      * Creates a watch.
      *
-     * @param thread looks through the frames; null to have one started when it is first needed
+     * @param thread the thread that scans the frames; null to start one on first use
      */
     TimeoutWatchdog(@Nullable Thread thread) {
         this.thread = thread;
     }
 
-    /** When the thread will wake up of itself; {@link #AWAKE} if it has been woken. */
+    /** Returns the planned wake-up time; {@link #AWAKE} if the thread has been woken. */
     long wakeUp() {
         return wakeUp;
     }
@@ -108,7 +107,9 @@ final class TimeoutWatchdog implements Watch {
         return table.frames()[(int) ticket - 1];
     }
 
-    /** A call around this one may be over its time, too; its interrupt was cleared with that of this one. */
+    /**
+     * Restores the interrupt of an enclosing call that has timed out too, since it was cleared with the inner one's.
+     */
     private void restoreOuter() {
         for (Frame each : table.of(Thread.currentThread())) {
             if (each.hasFired()) {
@@ -142,7 +143,7 @@ final class TimeoutWatchdog implements Watch {
         return (state & Frame.STATUS) == Frame.BUSY ? 0 : Math.max(0, Frame.deadline(state) - now());
     }
 
-    /** Of several calls that would wake the thread, one does. */
+    /** Wakes the thread. Among concurrent callers, only one unparks it. */
     private void wake(long deadline) {
         long seen = wakeUp;
         if (deadline < seen && WAKE_UP.compareAndSet(this, seen, AWAKE)) {
@@ -177,9 +178,10 @@ final class TimeoutWatchdog implements Watch {
     }
 
     /**
-     * Fires what is due.
+     * Interrupts the calls that are due.
      *
-     * @return until when nothing else will be; {@link #AWAKE} if a call came meanwhile, to be looked at at once
+     * @return the next deadline; {@link #AWAKE} if an earlier one has appeared meanwhile, so that another scan is
+     *     needed
      */
     long look() {
         wakeUp = AWAKE;
@@ -194,11 +196,11 @@ final class TimeoutWatchdog implements Watch {
         } else {
             LockSupport.parkNanos(this, until - now());
         }
-        // Nobody has a reason to interrupt this thread, and it could not park again.
+        // Clears a stray interrupt, which would keep the thread from parking.
         boolean ignored = Thread.interrupted();
     }
 
-    /** Fires what is due; gives the earliest deadline left. */
+    /** Interrupts the calls that are due, and returns the earliest remaining deadline. */
     private long fireDue() {
         long now = now();
         long next = NEVER;

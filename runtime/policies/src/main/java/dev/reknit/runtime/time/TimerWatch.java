@@ -7,7 +7,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The watch over calls whose time is a scheduler's, such as a virtual one: a scheduled task for each call. */
+/**
+ * The watch for any clock and scheduler, such as virtual ones. It schedules a task for each call that has a timeout.
+ */
 final class TimerWatch implements Watch {
     private final Clock clock;
     private final Scheduler scheduler;
@@ -138,7 +140,7 @@ final class TimerWatch implements Watch {
             return false;
         }
 
-        /** Whether the time is up; waits until the thread has been interrupted if so. */
+        /** Returns whether the call has timed out, waiting until its interrupt has been delivered. */
         boolean hasFired() {
             while (get() == FIRING) {
                 Thread.yield();
@@ -146,7 +148,7 @@ final class TimerWatch implements Watch {
             return get() == FIRED;
         }
 
-        /** Sets the interrupt flag again, which another call cleared with its own, if this one is over time, too. */
+        /** Restores the interrupt flag that an inner call has cleared, if this call has timed out too. */
         void restore() {
             if (thread == Thread.currentThread() && get() != RUNNING) {
                 interrupted = true;

@@ -1,19 +1,19 @@
 package dev.reknit.runtime.time;
 
 /**
- * Knows which calls the threads are within and by when each is to end, and interrupts a thread whose call does
- * not. A call is entered and left by the same thread, the last entered first. Safe for use by several threads.
+ * Tracks the deadlines of the blocking calls on each thread, and interrupts a thread whose call times out. A thread
+ * leaves its calls itself, in the reverse order of entering. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public interface Watch {
-    /** As {@link #nearestNanos()}: the thread is in no call that is to end by some time. */
+    /** The time left if there is no deadline. */
     long NEVER = Long.MAX_VALUE;
 
-    /** The longest time that is told from never, in nanoseconds: 36 years. */
+    /** The longest finite duration, in nanoseconds: 36 years. */
     long LONGEST = 1L << 60;
 
-    /** The watch over calls whose time a clock tells. */
+    /** Returns a watch for a clock and its scheduler. */
     static Watch of(Clock clock, Scheduler scheduler) {
         return clock == SystemTime.INSTANCE && scheduler == SystemTime.INSTANCE
                 ? TimeoutWatchdog.INSTANCE
@@ -21,47 +21,46 @@ public interface Watch {
     }
 
     /**
-     * A call begins on this thread.
+     * Registers a call on this thread.
      *
      * @param nanos how long it may take, 0 or more
-     * @param interrupts whether the thread is interrupted when the time is up, never earlier; if not, only {@link
-     *     #nearestNanos()} tells of the call
-     * @return what to leave it with, greater than 0
+     * @param interrupts whether to interrupt the thread at the deadline; if not, the call only affects
+     *     {@link #nearestNanos()}
+     * @return a ticket, greater than 0
      */
     long enter(long nanos, boolean interrupts);
 
     /**
-     * The call has ended. From now on this thread is not interrupted on its behalf.
+     * Unregisters a call, which then causes no interrupt.
      *
-     * @return false if the time was up, and nothing has changed: the call is to be left by {@link #leaveLate}
+     * @return false if it has timed out; nothing has changed then, and {@link #leaveLate} must be called
      */
     boolean leave(long ticket);
 
     /**
-     * The call has ended, and its time was up. Clears the interrupt flag, unless it was set before, by somebody else,
-     * or a call around this one is over its time, too.
+     * Unregisters a call that has timed out. Clears the interrupt flag, unless other code had set it before, or an
+     * enclosing call has timed out too.
      *
-     * @throws IllegalStateException if its time was not up, or it has been left
+     * @throws IllegalStateException if the call has not timed out, or has been left
      */
     void leaveLate(long ticket);
 
     /**
-     * Ends the calls that this thread has entered since it entered one, and has not left: a stack that overflows may
-     * have no room for that. Their interrupts are not undone.
+     * Unregisters the calls nested in a call, which a stack overflow may have kept from leaving. Their interrupts are
+     * not cleared.
      */
     void forgetWithin(long ticket);
 
-    /** The time left to a call that this thread is within, in nanoseconds; 0 if it is up. */
+    /** Returns the time left for a call of this thread, in nanoseconds; 0 if it has timed out. */
     long leftNanos(long ticket);
 
-    /** By when a call that this thread is within is to end, as {@link Clock#nanoTime} has it. */
+    /** Returns the deadline of a call of this thread, on the scale of {@link Clock#nanoTime}. */
     long endNanos(long ticket);
 
     /**
-     * The time left to the calls that this thread is within.
+     * Returns the time until the earliest deadline of this thread's calls.
      *
-     * @return that of the call that is to end first, in nanoseconds, 0 if it should have; {@link #NEVER} if there
-     *     is none
+     * @return nanoseconds; 0 if it has passed; {@link #NEVER} if there is none
      */
     long nearestNanos();
 }

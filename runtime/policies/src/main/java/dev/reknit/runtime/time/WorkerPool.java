@@ -9,13 +9,13 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads of the runtime's own for code of the application, which may block or never end. They are platform threads on
- * every JVM: a virtual thread that computes, or is pinned, keeps its carrier from all others. They are daemons, and end
- * after a minute without work. Tasks begin in the order of their arrival. Safe for use by several threads.
+ * A pool for application code that may block or never end. It uses platform threads on every JVM, because a virtual
+ * thread that computes or is pinned would keep its carrier from others. The threads are daemons, and end after a minute
+ * without work. Tasks start in order of arrival. Thread-safe.
  *
- * <p>Up to a number of threads, a task that finds none free gets a new one. Beyond that, whoever uses the pool calls
- * {@link #relieve} every now and then while tasks wait, which adds threads if those there are seem to block. So a
- * thousand short tasks at once do not make a thousand threads, and a few that block do not stop the others.
+ * <p>Up to a core size, a task that finds no idle thread gets a new one. Beyond that, the owner calls {@link #relieve}
+ * periodically while tasks wait, which adds threads if the existing ones seem blocked. A thousand short tasks therefore
+ * do not create a thousand threads, and a few blocked ones do not stall the rest.
  *
  * @hidden Internal; not part of the API.
  */
@@ -30,15 +30,15 @@ public final class WorkerPool {
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** How often {@link #relieve} may be called until the tasks that wait will have begun, before that is too slow. */
+    /** The pool grows if its queue would take more than this many intervals of {@link #relieve} to drain. */
     private static final int SLOW = 10;
 
     private static final int NOTHING = -1;
 
-    /** How long tasks may wait for a thread before it is looked whether there are enough. */
+    /** The interval of {@link #relieve} while tasks wait. */
     static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** How long a machine that had no room for another thread is left alone. */
+    /** The interval after the operating system has refused a thread. */
     private static final long AFTER_REFUSAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final String name;
@@ -54,30 +54,30 @@ public final class WorkerPool {
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private int threads;
 
-    /** How many of the threads will look for a task next. */
+    /** The number of threads without a task. */
     private int free;
 
     private long created;
 
-    /** How many tasks have begun, and how many had when {@link #relieve} was called last. */
+    /** The number of tasks that have started, now and at the last call of {@link #relieve}. */
     private long begun;
 
     private long begunBefore;
 
-    /** Whether the machine had no room for the last thread that was to be started. */
+    /** Whether the last attempt to start a thread failed. */
     private volatile boolean refused;
 
-    /** When it was last told that there are no more threads. */
+    /** When exhaustion was last reported. */
     private long toldNanos = System.nanoTime() - SILENCE_NANOS;
 
     /**
      * Creates a pool without threads.
      *
-     * @param name the threads' names, before their numbers
-     * @param ready up to how many threads a task that finds none free gets a new one at once
-     * @param most how many threads there may be
-     * @param exhausted is told, at most once a minute, that a task finds no thread and no more are to be had, and how
-     *     many there are; must not throw
+     * @param name the prefix of the threads' names
+     * @param ready the core size
+     * @param most the maximum size
+     * @param exhausted receives the number of threads if a task finds none and the pool cannot grow, at most once a
+     *     minute; must not throw
      */
     public WorkerPool(String name, int ready, int most, IntConsumer exhausted) {
         this.name = name;
@@ -93,18 +93,18 @@ public final class WorkerPool {
     }
 
     /**
-     * Runs a task as soon as there is a thread for it. What it throws is lost.
+     * Runs a task as soon as a thread is available. Its exceptions are discarded.
      *
-     * @return whether there is one now
+     * @return whether one is available now
      */
     public boolean execute(Runnable task) {
         return add(task, true);
     }
 
     /**
-     * Runs a task if there is a thread for it now. What it throws is lost.
+     * Runs a task if a thread is available now. Its exceptions are discarded.
      *
-     * @return false if there is none; nothing has happened then
+     * @return false if the task was not accepted
      */
     public boolean offer(Runnable task) {
         return add(task, false);
@@ -130,9 +130,9 @@ public final class WorkerPool {
     }
 
     /**
-     * Adds threads if tasks wait and few or none have begun since this was called last.
+     * Adds threads if tasks are waiting, and few or none have started since the last call.
      *
-     * @return when to call it again, in nanoseconds from now; 0 if no task waits for a thread any more
+     * @return the delay until the next call, in nanoseconds; 0 if no task lacks a thread
      */
     public long relieve() {
         boolean served;
@@ -151,7 +151,7 @@ public final class WorkerPool {
         return served ? 0 : refused ? AFTER_REFUSAL_NANOS : PATIENCE_NANOS;
     }
 
-    /** Starts threads until there is one for each task that waits; false if that would be too many. */
+    /** Starts a thread for each waiting task, up to a size. Returns whether all tasks have one. */
     private boolean provide(int upTo) {
         while (waiting.size() > free && threads < upTo) {
             if (!start()) {
@@ -176,7 +176,7 @@ public final class WorkerPool {
         return true;
     }
 
-    /** How many threads there are, if there are no more to be had and that is to be told; else {@link #NOTHING}. */
+    /** Returns the number of threads if exhaustion is to be reported now, and otherwise {@link #NOTHING}. */
     private int shortage() {
         long now = System.nanoTime();
         if (threads < most && !refused || now - toldNanos < SILENCE_NANOS) {
@@ -186,7 +186,7 @@ public final class WorkerPool {
         return threads;
     }
 
-    /** Not under the lock: who is told may run code of others. */
+    /** Called without the lock, because the listener may run the application's code. */
     private void tell(int shortage) {
         if (shortage != NOTHING) {
             exhausted.accept(shortage);
@@ -208,7 +208,7 @@ public final class WorkerPool {
         try {
             task.run();
         } catch (Throwable lost) {
-            // As the contract says; the thread goes on.
+            // Discarded, as documented; the thread continues.
         }
         return true;
     }
@@ -219,7 +219,7 @@ public final class WorkerPool {
         lock.unlock();
     }
 
-    /** Waits for a task; null if there was none for so long that the thread is to end. */
+    /** Waits for a task. Returns null after the idle time, when the thread must end. */
     private @Nullable Runnable next() {
         long left = IDLE_NANOS;
         lock.lock();
@@ -244,7 +244,7 @@ public final class WorkerPool {
         try {
             return arrival.awaitNanos(nanos);
         } catch (InterruptedException leftBehind) {
-            // By a task that interrupted its own thread; it has ended.
+            // Left over from a finished task that interrupted its own thread.
             return nanos;
         }
     }

@@ -1,7 +1,6 @@
 /**
- * Time as the runtime sees it: a {@link dev.reknit.runtime.time.Clock} that can be read and waited
- * on, and a {@link dev.reknit.runtime.time.Scheduler} that does things later. Tests put virtual
- * ones in their place. Start reading at {@link dev.reknit.runtime.time.SystemTime}.
+ * The runtime's {@link dev.reknit.runtime.time.Clock} and {@link dev.reknit.runtime.time.Scheduler}, which tests
+ * replace with virtual ones. Start reading at {@link dev.reknit.runtime.time.SystemTime}.
  */
 @NullMarked
 package dev.reknit.runtime.time;

@@ -12,8 +12,8 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts of one call, each on a thread of its own that is left behind when it takes too long. The caller
- * waits, and is interrupted by the watch when the time is up.
+ * Runs each attempt of a blocking call on another thread, and abandons it when it times out. The caller waits, and the
+ * watch interrupts it at the deadline.
  */
 final class AbandonLayer implements Layer {
     private final TimeoutPolicy policy;
@@ -80,7 +80,7 @@ final class AbandonLayer implements Layer {
         return null;
     }
 
-    /** Whether the attempt was in time, or has been left before. */
+    /** Leaves the watch, unless that was done before. Returns false if the attempt has timed out. */
     private boolean leave() {
         long held = ticket;
         ticket = Admission.LEFT;

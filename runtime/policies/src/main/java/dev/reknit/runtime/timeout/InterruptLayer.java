@@ -9,7 +9,7 @@ import dev.reknit.runtime.Run;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The attempts of one call, each of which interrupts its caller when it takes too long. */
+/** Runs each attempt on the caller's thread, which the watch interrupts at the deadline. */
 final class InterruptLayer implements Layer {
     private final TimeoutPolicy policy;
     private final Run run;

@@ -12,18 +12,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts of one call that returns a stage. What is waited for, be it the attempt's stage or that a layer
- * further in lets it pass, is followed by a stage that fails when the time is up.
+ * The timeout of an asynchronous call. It wraps the stage of each attempt, and that of an inner layer's admission, in
+ * one that fails at the deadline.
  */
 final class StageLayer implements Layer {
     private final TimeoutPolicy policy;
     private final Run run;
     private Deadline deadline = Deadline.NONE;
 
-    /** Whether the time was up; written before the stage fails, read after. */
+    /** Whether the attempt has timed out; written before the stage fails, and read after. */
     private boolean late;
 
-    /** Takes over from the watch: the thread that made the call goes its way. */
+    /** Moves the deadline from the watch into this layer, because the caller's thread leaves the call. */
     StageLayer(TimeoutPolicy policy, Run run, long ticket) {
         this.policy = policy;
         this.run = run;
@@ -56,7 +56,7 @@ final class StageLayer implements Layer {
                 && run.method().deferred() != null
                 && !(run.method().deferred() instanceof FutureInterface)
                 && deadline.leftNanos() == 0) {
-            // Its work has blocked the thread that began it, so no timer was set.
+            // The work has blocked the thread that started it, so no timer was set.
             late = true;
             stage.thenAccept(run::track);
             return CompletableFuture.failedFuture(policy.timedOut(run));
@@ -92,7 +92,7 @@ final class StageLayer implements Layer {
         return null;
     }
 
-    /** Completes as another stage does, unless the time is up before. */
+    /** Completes like another stage, or fails at the deadline. */
     private final class Timed extends CompletableFuture<@Nullable Object> {
         private final CompletionStage<?> stage;
         private final Cancellable timer;
@@ -100,10 +100,10 @@ final class StageLayer implements Layer {
         private final AtomicBoolean decided = new AtomicBoolean();
 
         /**
-         * Follows a stage.
+         * Wraps a stage.
          *
-         * @param timeUp ends what is waited for, before this fails
-         * @param outlivesCancel whether it is an attempt that runs on when cancelled, and so keeps its permits
+         * @param timeUp ends the work, before this stage fails
+         * @param outlivesCancel whether the work continues after cancellation, and so keeps its permits
          */
         Timed(CompletionStage<?> stage, Runnable timeUp, boolean outlivesCancel) {
             this.outlivesCancel = outlivesCancel;

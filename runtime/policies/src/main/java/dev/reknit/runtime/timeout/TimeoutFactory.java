@@ -6,9 +6,9 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
 
-/** The service that makes timeout policies. */
+/** Creates timeout policies. */
 public final class TimeoutFactory implements PolicyFactory<Timeout> {
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by reflection. */
     public TimeoutFactory() {}
 
     @Override

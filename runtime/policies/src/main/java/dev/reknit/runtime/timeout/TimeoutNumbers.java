@@ -7,8 +7,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
- * The numbers of a {@link Timeout} as written, and the rules which of them are allowed. The runtime takes them
- * from the annotation, the weaver from the class file; both ask here.
+ * The numeric attributes of a {@link Timeout}, and their allowed ranges. The runtime fills it from the annotation and
+ * the weaver from the class file, so both apply the same rules.
  */
 public record TimeoutNumbers(long value, ChronoUnit unit) {
     static TimeoutNumbers of(Timeout timeout) {

@@ -27,8 +27,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends attempts that take too long: {@link InterruptLayer} and {@link AbandonLayer} where the caller waits, {@link
- * StageLayer} where a stage does. Immutable.
+ * Ends attempts that take too long: by {@link InterruptLayer} or {@link AbandonLayer} for blocking calls, and by
+ * {@link StageLayer} for asynchronous ones. Immutable.
  */
 final class TimeoutPolicy implements Policy {
     private final long nanos;
@@ -55,7 +55,7 @@ final class TimeoutPolicy implements Policy {
         meters = new TimeoutMeters(context.meters());
     }
 
-    /** The weaver refuses these, too; a configuration may bring them about later. */
+    /** The weaver rejects these combinations too, but the configuration can create them later. */
     private void checkOtherThread(GuardedMethod method) {
         String body = GuardedMethod.BODY_PREFIX + method.method().getName();
         boolean exclusive = method.named(body).stream()
@@ -110,25 +110,25 @@ final class TimeoutPolicy implements Policy {
         return nanos;
     }
 
-    /** Whether an attempt that takes too long is to end, by an interrupt or by being cancelled. */
+    /** Returns whether an attempt that times out is interrupted or cancelled. */
     boolean endsAttempts() {
         return mode != TimeoutMode.DETACH;
     }
 
     /**
-     * Whether an attempt that returned too late has succeeded: what it changed is on the disk. If the caller were told of a failure, it would make the
-     * change again.
+     * Returns whether an attempt that returns late counts as a success. Its changes are durable, so a caller that saw a
+     * failure would apply them again.
      */
     boolean keepsLateResults() {
         return keepsLateResults;
     }
 
-    /** An attempt has ended in time. */
+    /** Records an attempt that has ended in time. */
     void inTime(Run run, long leftNanos) {
         meters.ended(false, Math.max(0, nanos - leftNanos), run.timedFor());
     }
 
-    /** What the caller of an attempt that took too long gets; tells the listeners. */
+    /** Records and publishes a timeout, and returns its exception. */
     RuntimeException timedOut(Run run) {
         meters.ended(true, nanos, run.timedFor());
         Site site = run.method().site();
@@ -141,7 +141,7 @@ final class TimeoutPolicy implements Policy {
         return run.method().translate(timeout);
     }
 
-    /** A first attempt on the thread of its caller. */
+    /** The admission of a first attempt on the caller's thread. */
     private record Watched(Watch watch, long nanos, boolean interrupts) implements Admission {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {

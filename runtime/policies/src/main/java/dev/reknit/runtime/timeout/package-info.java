@@ -1,6 +1,6 @@
 /**
- * {@link dev.reknit.Timeout}. Start reading at {@link dev.reknit.runtime.timeout.TimeoutPolicy}; that a thread is
- * interrupted in time, and only then, is up to {@link dev.reknit.runtime.time.Watch}.
+ * {@link dev.reknit.Timeout}. Start reading at {@link dev.reknit.runtime.timeout.TimeoutPolicy};
+ * {@link dev.reknit.runtime.time.Watch} interrupts threads at their deadlines.
  */
 @NullMarked
 package dev.reknit.runtime.timeout;

@@ -62,7 +62,7 @@ public final class Json {
         return values;
     }
 
-    /** There is no way to write those that are not finite. */
+    /** JSON has no form for NaN and the infinities. */
     private static boolean isNumber(Object value) {
         return value instanceof Number number && Double.isFinite(number.doubleValue());
     }
@@ -96,7 +96,7 @@ public final class Json {
         }
     }
 
-    /** Whether a letter is half of one that is not whole, and cannot be written in UTF-8. */
+    /** Returns whether a character is an unpaired surrogate, which UTF-8 cannot encode. */
     private static boolean isHalf(String value, int at) {
         char letter = value.charAt(at);
         return Character.isHighSurrogate(letter)

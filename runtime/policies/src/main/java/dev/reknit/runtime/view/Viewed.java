@@ -4,16 +4,16 @@ import dev.reknit.runtime.time.Clock;
 import java.util.List;
 
 /**
- * State of a policy, or something else that a program has, which can be looked at.
+ * Policy state, or another component, that contributes to a {@link ProgramView}.
  *
  * @hidden Internal; not part of the API.
  */
 @FunctionalInterface
 public interface Viewed {
     /**
-     * What there is now.
+     * Returns a snapshot.
      *
-     * @param name what messages call it: the method, or the name that was given
+     * @param name its name in messages: the method, or the name that was given
      */
     List<? extends Record> views(String name, Clock clock);
 }
