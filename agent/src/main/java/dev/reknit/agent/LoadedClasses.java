@@ -26,7 +26,7 @@ final class LoadedClasses {
     void askHomeFirst() {
         for (Class<?> each : jvm.getAllLoadedClasses()) {
             if (isModifiable(each) && ClassLoader.class.isAssignableFrom(each)) {
-                handOver(each);
+                retransform(each);
             }
         }
     }
@@ -70,7 +70,7 @@ final class LoadedClasses {
                                 .weaver()
                                 .mayConcern(
                                         classFile, known.parents(each.getClassLoader(), each.getProtectionDomain()))) {
-                    handOver(each);
+                    retransform(each);
                 }
             }
         }
@@ -94,7 +94,7 @@ final class LoadedClasses {
     }
 
     /** Retransforms one class at a time, so that a rejected one does not affect the others. */
-    private void handOver(Class<?> type) {
+    private void retransform(Class<?> type) {
         try {
             jvm.retransformClasses(type);
         } catch (UnmodifiableClassException | LinkageError | RuntimeException refused) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlatformClasses {
     /** The modules that the runtime and the weaver use, where a guard would recurse. */
-    private static final Set<String> OWN_GROUND =
+    private static final Set<String> USED_BY_REKNIT =
             Set.of("java.base", "java.management", "java.instrument", "java.logging", "jdk.jfr", "jdk.internal.vm.ci");
 
     private final boolean anyNamed;
@@ -44,7 +44,7 @@ final class PlatformClasses {
             return "JDK classes cannot see the runtime, because the application has Reknit's packages in a"
                     + " named module";
         }
-        if (module != null && module.isNamed() && OWN_GROUND.contains(module.getName())) {
+        if (module != null && module.isNamed() && USED_BY_REKNIT.contains(module.getName())) {
             return "module ".concat(module.getName()).concat(" is used by Reknit itself; guard the code that calls it");
         }
         return null;

@@ -36,12 +36,12 @@ final class RuleFiles {
 
     /** Reads the files that apply to all classes. */
     // Plain code: see ReknitAgent.
-    RuleFiles(List<Path> told) {
-        for (Path each : told) {
+    RuleFiles(List<Path> named) {
+        for (Path each : named) {
             read(each);
         }
         File here = new File(RuleFile.NAME);
-        if (here.isFile() && !told.contains(here.toPath())) {
+        if (here.isFile() && !named.contains(here.toPath())) {
             read(here.toPath());
         }
         everywhereBook = everywhere.isEmpty() ? RuleBook.EMPTY : RuleBook.of(everywhere);
@@ -52,13 +52,13 @@ final class RuleFiles {
         try {
             everywhere.add(checked(RuleFile.parse(name, Files.readAllBytes(path))));
         } catch (IOException | RuntimeException unreadable) {
-            say(name.concat(" cannot be read as rules: ").concat(unreadable.toString()));
+            reportInvalid(name.concat(" cannot be read as rules: ").concat(unreadable.toString()));
         }
     }
 
     private static RuleFile checked(RuleFile file) {
         for (Problem each : file.errors()) {
-            say(each.line());
+            reportInvalid(each.line());
         }
         for (Problem each : file.warnings()) {
             ErrorStream.print(RuntimeCode.AGENT_RULES_NOT_UTF8.with(each.line()));
@@ -66,7 +66,7 @@ final class RuleFiles {
         return file;
     }
 
-    private static void say(String mistake) {
+    private static void reportInvalid(String mistake) {
         ErrorStream.print(RuntimeCode.AGENT_RULES_INVALID.with(mistake));
     }
 

@@ -50,7 +50,7 @@ public final class Startup {
         WeavingTransformer transformer = new WeavingTransformer(
                 options, new Modules(jvm), outcome, new LoaderRewriter(home), known, platform, attached);
         LaterClasses.ask(known);
-        Runtime.getRuntime().addShutdownHook(new Ending(outcome, report, options.report()));
+        Runtime.getRuntime().addShutdownHook(new ShutdownHook(outcome, report, options.report()));
         LoadedClasses loaded = new LoadedClasses(jvm, options, outcome, known);
         if (attached) {
             outcome.collectLines();

@@ -137,17 +137,17 @@ final class WeavingTransformer implements ClassFileTransformer {
                     name.replace('/', '.'),
                     "left as it was, because the weaver failed: " + failure
                             + "; exclude the class, and report this with its class file");
-        } catch (Throwable unsaid) {
-            sayOnErrorStream(name);
+        } catch (Throwable unreported) {
+            reportOnStderr(name);
         }
     }
 
-    private static void sayOnErrorStream(String name) {
+    private static void reportOnStderr(String name) {
         try {
             // A literal, because loading the classes of events may fail in the same way.
             System.err.println("reknit: ERROR weaver failed, class loaded unwoven code=AGENT_WEAVER_FAILED class="
                     .concat(name.replace('/', '.')));
-        } catch (Throwable unsaid) {
+        } catch (Throwable unreported) {
             // No means of reporting is left, and the class must still be loaded.
         }
     }

@@ -35,7 +35,7 @@ final class FutureStage extends CompletableFuture<@Nullable Object> {
             return result;
         }
         FutureStage stage = new FutureStage(future, environment);
-        stage.look();
+        stage.poll();
         return stage;
     }
 
@@ -60,7 +60,7 @@ final class FutureStage extends CompletableFuture<@Nullable Object> {
         }
     }
 
-    private void look() {
+    private void poll() {
         if (isDone()) {
             return;
         }
@@ -70,9 +70,9 @@ final class FutureStage extends CompletableFuture<@Nullable Object> {
         }
         long gone = environment.clock().nanoTime() - startNanos;
         long wait = Math.min(LONGEST_NANOS, Math.max(SHORTEST_NANOS, gone / 8));
-        next = environment.scheduler().schedule(wait, this::look);
+        next = environment.scheduler().schedule(wait, this::poll);
         if (isDone()) {
-            stopLooking();
+            stopPolling();
         }
     }
 
@@ -93,13 +93,13 @@ final class FutureStage extends CompletableFuture<@Nullable Object> {
     public boolean cancel(boolean mayInterruptIfRunning) {
         boolean cancelled = super.cancel(mayInterruptIfRunning);
         if (cancelled) {
-            stopLooking();
+            stopPolling();
             future.cancel(mayInterruptIfRunning);
         }
         return cancelled;
     }
 
-    private void stopLooking() {
+    private void stopPolling() {
         Cancellable planned = next;
         if (planned != null) {
             planned.cancel();

@@ -383,21 +383,21 @@ public final class Gate {
     public void look(@Nullable Object self, @Nullable Object result) {
         LaterWork known = laterWork;
         if (result != null && (known == null || known.isNew(result))) {
-            lookAt(self, result, known != null ? known : new LaterWork());
+            checkResult(self, result, known != null ? known : new LaterWork());
         }
     }
 
-    private void lookAt(@Nullable Object self, Object result, LaterWork check) {
+    private void checkResult(@Nullable Object self, Object result, LaterWork check) {
         laterWork = check;
-        String cure = check.cure(result, target instanceof GuardedLambda);
-        Way taken = cure.isEmpty() ? Way.UNKNOWN : wayOf(self);
+        String fix = check.fix(result, target instanceof GuardedLambda);
+        Way taken = fix.isEmpty() ? Way.UNKNOWN : wayOf(self);
         if (!taken.plan().isEmpty()) {
             taken.environment()
                     .publish(new Event.PolicyWithoutEffect(
                             taken.method().site(),
                             String.join(", ", taken.plan().names()),
                             RuntimeCode.DEFERRED_RESULT_UNGUARDED
-                                    .with(result.getClass().getName(), cure)
+                                    .with(result.getClass().getName(), fix)
                                     .text()));
         }
     }

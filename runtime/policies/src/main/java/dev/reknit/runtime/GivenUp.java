@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class GivenUp {
-    private static final int PLACES = 256;
+    private static final int TABLE_SIZE = 256;
 
     /** Causes may form a cycle. */
-    private static final int MOST_CAUSES = 16;
+    private static final int MAX_CAUSES = 16;
 
-    private static final AtomicReferenceArray<@Nullable GivenUp> KNOWN = new AtomicReferenceArray<>(PLACES);
+    private static final AtomicReferenceArray<@Nullable GivenUp> KNOWN = new AtomicReferenceArray<>(TABLE_SIZE);
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
     private final WeakReference<Throwable> failure;
@@ -66,13 +66,13 @@ public final class GivenUp {
         }
         boolean within = isWithinAnother(self);
         if (within || run.method().asynchronous() || SuspendedCall.around(run) != null) {
-            KNOWN.set(place(failure), new GivenUp(failure, run, policy, within));
+            KNOWN.set(index(failure), new GivenUp(failure, run, policy, within));
         }
     }
 
     /** Records that the stage with a failure has completed, and has run its callbacks. */
     static void completed(Throwable failure) {
-        GivenUp known = KNOWN.get(place(failure));
+        GivenUp known = KNOWN.get(index(failure));
         if (known != null && !known.within && known.failure.get() == failure) {
             known.completed = true;
         }
@@ -84,18 +84,18 @@ public final class GivenUp {
      */
     public static boolean remove(Throwable failure, Run run, int policy) {
         Throwable next = failure;
-        for (int i = 0; next != null && i < MOST_CAUSES; i++) {
-            int place = place(next);
-            GivenUp known = KNOWN.get(place);
+        for (int i = 0; next != null && i < MAX_CAUSES; i++) {
+            int index = index(next);
+            GivenUp known = KNOWN.get(index);
             if (known != null
                     && known.failure.get() == next
                     && known.self == System.identityHashCode(run.self())
                     && known.policy == policy
                     && (next != failure
-                            || known.isHeardOfHere()
+                            || known.appliesOnThisThread()
                             || run.follows(known.origin)
                             || known.isInCoroutineOf(run))) {
-                KNOWN.compareAndSet(place, known, null);
+                KNOWN.compareAndSet(index, known, null);
                 return true;
             }
             next = next.getCause();
@@ -108,12 +108,12 @@ public final class GivenUp {
         return attempt != null && attempt.isWithin(run);
     }
 
-    private boolean isHeardOfHere() {
+    private boolean appliesOnThisThread() {
         return !completed && thread == Thread.currentThread().getId();
     }
 
-    private static int place(Throwable failure) {
-        return System.identityHashCode(failure) & PLACES - 1;
+    private static int index(Throwable failure) {
+        return System.identityHashCode(failure) & TABLE_SIZE - 1;
     }
 
     /**

@@ -100,13 +100,13 @@ public final class GuardedField {
     /** Reports, once, a result that is declared as {@code Object} and does its work later. */
     public void look(@Nullable Object result) {
         if (result != null && laterWork.isNew(result)) {
-            String cure = laterWork.cure(result, false);
-            if (!cure.isEmpty()) {
+            String fix = laterWork.fix(result, false);
+            if (!fix.isEmpty()) {
                 environment.publish(new Event.PolicyWithoutEffect(
                         site,
                         "Redundant",
                         RuntimeCode.DEFERRED_RESULT_UNGUARDED
-                                .with(result.getClass().getName(), cure)
+                                .with(result.getClass().getName(), fix)
                                 .text()));
             }
         }

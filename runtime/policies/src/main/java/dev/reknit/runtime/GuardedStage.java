@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class GuardedStage extends DependentStage<Object> {
-    private final Runnable forsaken;
+    private final Runnable onAbandoned;
     private final CapturedContext carried;
     private @Nullable Cancellable waiting;
     private @Nullable CompletionStage<?> running;
@@ -47,10 +47,10 @@ public final class GuardedStage extends DependentStage<Object> {
      *
      * @param forsaken runs when an attempt or delay ends after this stage is done; at most once for each
      */
-    GuardedStage(CapturedContext carried, Runnable forsaken) {
+    GuardedStage(CapturedContext carried, Runnable onAbandoned) {
         super(new Object());
         this.carried = carried;
-        this.forsaken = forsaken;
+        this.onAbandoned = onAbandoned;
     }
 
     /**
@@ -103,7 +103,7 @@ public final class GuardedStage extends DependentStage<Object> {
             wait = () -> {
                 timer.cancel();
                 if (!over.getAndSet(true)) {
-                    forsaken.run();
+                    onAbandoned.run();
                 }
             };
             waiting = over.get() ? waiting : wait;
@@ -158,7 +158,7 @@ public final class GuardedStage extends DependentStage<Object> {
     public boolean cancel(boolean mayInterruptIfRunning) {
         boolean cancelled = super.cancel(mayInterruptIfRunning);
         if (cancelled) {
-            endGoing(attempt -> Stages.cancel(attempt, mayInterruptIfRunning));
+            endCurrentStep(attempt -> Stages.cancel(attempt, mayInterruptIfRunning));
         }
         return cancelled;
     }
@@ -167,7 +167,7 @@ public final class GuardedStage extends DependentStage<Object> {
     public boolean complete(@Nullable Object value) {
         boolean completed = super.complete(value);
         if (completed) {
-            endGoing(attempt -> Stages.complete(attempt, value));
+            endCurrentStep(attempt -> Stages.complete(attempt, value));
         }
         return completed;
     }
@@ -176,7 +176,7 @@ public final class GuardedStage extends DependentStage<Object> {
     public boolean completeExceptionally(Throwable failure) {
         boolean completed = super.completeExceptionally(failure);
         if (completed) {
-            endGoing(attempt -> Stages.completeExceptionally(attempt, failure));
+            endCurrentStep(attempt -> Stages.completeExceptionally(attempt, failure));
         }
         return completed;
     }
@@ -194,7 +194,7 @@ public final class GuardedStage extends DependentStage<Object> {
     }
 
     /** Ends the current attempt or delay. Holds no lock meanwhile, because that may run the application's code. */
-    private void endGoing(Consumer<@Nullable CompletionStage<?>> attemptsEnd) {
+    private void endCurrentStep(Consumer<@Nullable CompletionStage<?>> attemptsEnd) {
         Cancellable wait;
         CompletionStage<?> attempt;
         CompletionStage<?> admitting;
@@ -211,7 +211,7 @@ public final class GuardedStage extends DependentStage<Object> {
     }
 
     private void resume(Runnable next) {
-        Runnable step = isDone() ? forsaken : next;
+        Runnable step = isDone() ? onAbandoned : next;
         try {
             carried.run(() -> {
                 step.run();

@@ -31,41 +31,41 @@ public final class LaterWork {
             "kotlinx/coroutines/Deferred",
             "kotlinx/coroutines/flow/Flow");
 
-    private static final int MOST_LOOKS = 16;
+    private static final int MAX_CHECKS = 16;
 
     /** The class that was checked last. Not volatile: a race only repeats a check. */
     private @Nullable Class<?> known;
 
-    private int looks;
+    private int checks;
 
     LaterWork() {}
 
     /** Returns whether a result needs to be checked. */
     boolean isNew(@Nullable Object result) {
-        return result != null && result.getClass() != known && looks < MOST_LOOKS;
+        return result != null && result.getClass() != known && checks < MAX_CHECKS;
     }
 
     /**
      * Checks a result, and returns the fix if it has pending work, and otherwise "". After one fix, {@link #isNew} is
      * always false.
      */
-    String cure(Object result, boolean ofGuard) {
+    String fix(Object result, boolean ofGuard) {
         Class<?> type = result.getClass();
         known = type;
-        looks++;
+        checks++;
         boolean isStage = result instanceof CompletionStage<?>;
-        String cure = "";
+        String fix = "";
         if (isAny(type, SEQUENCES)) {
-            cure = "return a collection";
+            fix = "return a collection";
         } else if (isStage || isAny(type, TASKS)) {
-            cure = !ofGuard
+            fix = !ofGuard
                     ? "declare the result as a CompletionStage"
                     : isStage ? "use Guard.stage" : "make it a CompletionStage, and use Guard.stage";
         }
-        if (!cure.isEmpty()) {
-            looks = MOST_LOOKS;
+        if (!fix.isEmpty()) {
+            checks = MAX_CHECKS;
         }
-        return cure;
+        return fix;
     }
 
     private static boolean isAny(Class<?> type, List<String> names) {

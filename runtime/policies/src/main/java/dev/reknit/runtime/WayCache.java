@@ -52,7 +52,7 @@ final class WayCache {
                 if (!known().contains(type)) {
                     classes.add(new WeakReference<>(type));
                 }
-                return lay(type);
+                return build(type);
             }
         };
     }
@@ -78,7 +78,7 @@ final class WayCache {
             return known;
         }
         if (type == null) {
-            return layStatic(known);
+            return buildStatic(known);
         }
         byClass.remove(type);
         return byClass.get(type);
@@ -91,17 +91,17 @@ final class WayCache {
         return failures;
     }
 
-    private synchronized Way layStatic(@Nullable Way replaced) {
+    private synchronized Way buildStatic(@Nullable Way replaced) {
         Way known = ofStatic;
         if (known == null || known == replaced) {
             StackReserve.require();
-            known = lay(null);
+            known = build(null);
             ofStatic = known;
         }
         return known;
     }
 
-    private Way lay(@Nullable Class<?> type) {
+    private Way build(@Nullable Class<?> type) {
         try {
             if (method.isEmpty()) {
                 // Reflection fails for a class that mentions, in any method, a class that cannot be loaded.

@@ -6,7 +6,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /** Feeds finished attempts to a {@link GradientLimit}, and applies its limit to the permits. Thread-safe. */
 final class AdaptiveLimit {
     /** The start time of an attempt that was not timed. */
-    static final long UNTIMED = StripedPermits.MOST_CELLS;
+    static final long UNTIMED = StripedPermits.MAX_CELLS;
 
     private final Permits permits;
     private final Clock clock;
@@ -35,7 +35,7 @@ final class AdaptiveLimit {
 
     /** Returns the current time for a ticket: in steps of 64 ns, and never a value with a special meaning. */
     long begun() {
-        long time = clock.nanoTime() & -StripedPermits.MOST_CELLS;
+        long time = clock.nanoTime() & -StripedPermits.MAX_CELLS;
         return time == 0 || time == UNTIMED || time == Long.MIN_VALUE ? time + 2 * UNTIMED : time;
     }
 

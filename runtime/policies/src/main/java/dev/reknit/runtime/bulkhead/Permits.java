@@ -41,7 +41,7 @@ public final class Permits implements BulkheadState {
     private volatile int issued;
 
     /** The additions to the slots that were resizes rather than releases. */
-    private long ownGifts;
+    private long resizeReleases;
 
     /** Null if the limit is fixed. */
     private volatile @Nullable AdaptiveLimit adaptive;
@@ -103,7 +103,7 @@ public final class Permits implements BulkheadState {
             unsettled++;
             grants = grants();
         }
-        tell(grants);
+        deliver(grants);
         return true;
     }
 
@@ -120,14 +120,14 @@ public final class Permits implements BulkheadState {
         return waited;
     }
 
-    /** Sets a fixed limit, from 1 to {@link StripedPermits#MOST_PERMITS}. */
+    /** Sets a fixed limit, from 1 to {@link StripedPermits#MAX_PERMITS}. */
     void fix(int permits) {
         List<Grant> grants;
         synchronized (this) {
             adaptive = null;
             grants = resized(permits);
         }
-        tell(grants);
+        deliver(grants);
     }
 
     /** Makes the limit adaptive, with an upper bound. */
@@ -146,7 +146,7 @@ public final class Permits implements BulkheadState {
         synchronized (this) {
             grants = adaptive == by ? resized(permits) : List.of();
         }
-        tell(grants);
+        deliver(grants);
     }
 
     /**
@@ -162,9 +162,9 @@ public final class Permits implements BulkheadState {
     void release(long ticket, boolean failed) {
         AdaptiveLimit measured = adaptive;
         if (measured != null) {
-            measured.ended(ticket & -StripedPermits.MOST_CELLS, failed);
+            measured.ended(ticket & -StripedPermits.MAX_CELLS, failed);
         }
-        give((int) ticket & (StripedPermits.MOST_CELLS - 1));
+        give((int) ticket & (StripedPermits.MAX_CELLS - 1));
     }
 
     /** Adds to the number of permits that only unfinished work holds. */
@@ -205,7 +205,7 @@ public final class Permits implements BulkheadState {
     /** Returns the total number of permits taken. Exact while none is taken or returned. */
     @Override
     public synchronized long acceptedTotal() {
-        return slots.gifts() - ownGifts + running();
+        return slots.releases() - resizeReleases + running();
     }
 
     /** How many calls were ever rejected. */
@@ -226,7 +226,7 @@ public final class Permits implements BulkheadState {
         synchronized (this) {
             grants = grants();
         }
-        tell(grants);
+        deliver(grants);
     }
 
     /** Changes the limit. Requires the lock. */
@@ -235,7 +235,7 @@ public final class Permits implements BulkheadState {
         limit = permits;
         if (issued < limit) {
             slots.add(limit - issued);
-            ownGifts += slots.cells();
+            resizeReleases += slots.cells();
             issued = limit;
         }
         unsettled += surplus() - surplusBefore;
@@ -267,7 +267,7 @@ public final class Permits implements BulkheadState {
     }
 
     /** Called without the lock, because waiters run the application's code. */
-    private static void tell(List<Grant> grants) {
+    private static void deliver(List<Grant> grants) {
         for (Grant each : grants) {
             each.to.granted(each.cell);
         }

@@ -14,7 +14,7 @@ import java.lang.invoke.VarHandle;
  * it scans again only after another thread's release.
  *
  * <p>Taking and returning each cost one atomic operation on one padded cell. The number of cells follows that of the
- * processors, up to {@value #MOST_CELLS}. It does not exceed the initial number of permits, so that few permits are not
+ * processors, up to {@value #MAX_CELLS}. It does not exceed the initial number of permits, so that few permits are not
  * searched for in many cells.
  */
 final class StripedPermits {
@@ -22,15 +22,15 @@ final class StripedPermits {
     static final int NONE = -1;
 
     /** The index of a cell must fit in six bits of a ticket. */
-    static final int MOST_CELLS = 64;
+    static final int MAX_CELLS = 64;
 
     /** A cell has its free permits in the low bits, and its total of releases in the rest. */
     private static final int FREE_BITS = 20;
 
     /** The most permits there may be. */
-    static final int MOST_PERMITS = (1 << FREE_BITS) - 1;
+    static final int MAX_PERMITS = (1 << FREE_BITS) - 1;
 
-    private static final long GIFT = 1L << FREE_BITS;
+    private static final long RELEASE = 1L << FREE_BITS;
 
     /**
      * The distance between cells, as a shift of the index: 128 bytes, because processors fetch cache lines in pairs.
@@ -45,7 +45,7 @@ final class StripedPermits {
     /** Creates empty cells for an expected number of permits. */
     StripedPermits(int permits) {
         int useful = Math.min(
-                MOST_CELLS, 2 * Integer.highestOneBit(Runtime.getRuntime().availableProcessors() * 2 - 1));
+                MAX_CELLS, 2 * Integer.highestOneBit(Runtime.getRuntime().availableProcessors() * 2 - 1));
         int number = Math.min(useful, Integer.highestOneBit(permits));
         mask = number - 1;
         cells = new long[(number + 1) << SPACING];
@@ -66,7 +66,7 @@ final class StripedPermits {
      */
     int take() {
         int own = own();
-        long gifts = 0;
+        long releases = 0;
         for (boolean again = false; ; again = true) {
             long sum = 0;
             for (int i = 0; i <= mask; i++) {
@@ -82,16 +82,16 @@ final class StripedPermits {
                 // cells.
                 sum += found;
             }
-            if (again && sum == gifts) {
+            if (again && sum == releases) {
                 return NONE;
             }
-            gifts = sum;
+            releases = sum;
         }
     }
 
     /** Gives a permit back. */
     void give(int cell) {
-        CELL.getAndAdd(cells, index(cell), GIFT + 1);
+        CELL.getAndAdd(cells, index(cell), RELEASE + 1);
     }
 
     /** Distributes new permits evenly. Counts as one release in each cell. */
@@ -99,7 +99,7 @@ final class StripedPermits {
         int number = mask + 1;
         for (int cell = 0; cell < number; cell++) {
             int share = permits / number + (cell < permits % number ? 1 : 0);
-            CELL.getAndAdd(cells, index(cell), GIFT + share);
+            CELL.getAndAdd(cells, index(cell), RELEASE + share);
         }
     }
 
@@ -118,7 +118,7 @@ final class StripedPermits {
     }
 
     /** Returns the total of releases. The count of a cell wraps at 2^44. */
-    long gifts() {
+    long releases() {
         long sum = 0;
         for (int cell = 0; cell <= mask; cell++) {
             sum += (long) CELL.getVolatile(cells, index(cell)) >>> FREE_BITS;
@@ -131,7 +131,7 @@ final class StripedPermits {
     }
 
     private static int free(long cell) {
-        return (int) cell & MOST_PERMITS;
+        return (int) cell & MAX_PERMITS;
     }
 
     /** Keeps the first cell off the cache line with the array's length. */

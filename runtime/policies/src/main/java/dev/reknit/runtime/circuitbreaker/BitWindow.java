@@ -5,7 +5,7 @@ package dev.reknit.runtime.circuitbreaker;
  * oldest marks the length. Recording takes one compare-and-set.
  */
 final class BitWindow extends Window {
-    static final int MOST = 62;
+    static final int MAX_SIZE = 62;
 
     private final int size;
     private final long end;

@@ -99,7 +99,7 @@ final class BreakerGroup implements BreakerSelector, Viewed {
         if (found != null) {
             return found;
         }
-        letGo();
+        makeEvictable();
         Breaker made = breakers.get(key, this::make);
         // A concurrent change of the settings may have missed the new entry.
         made.adopt(settings, clock);
@@ -113,7 +113,7 @@ final class BreakerGroup implements BreakerSelector, Viewed {
                 : (breaker, from, to, reason) -> {
                     weigh(key, breaker);
                     if (to == BreakerState.OPEN) {
-                        letGo();
+                        makeEvictable();
                         opened.add(new Opened(key, breaker));
                     }
                     listener.changed(breaker, from, to, reason);
@@ -155,7 +155,7 @@ final class BreakerGroup implements BreakerSelector, Viewed {
     }
 
     /** Makes the open breakers whose delay has ended evictable again. */
-    private void letGo() {
+    private void makeEvictable() {
         long now = clock.nanoTime();
         Opened oldest = opened.peek();
         while (oldest != null && oldest.breaker.untilHalfOpenNanos(now) == 0) {

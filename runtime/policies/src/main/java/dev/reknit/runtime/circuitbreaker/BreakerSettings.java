@@ -99,7 +99,7 @@ record BreakerSettings(
         if (windowNanos > 0) {
             return new TimeWindow(windowNanos, now);
         }
-        return volume <= BitWindow.MOST ? new BitWindow(volume) : new RingWindow(volume);
+        return volume <= BitWindow.MAX_SIZE ? new BitWindow(volume) : new RingWindow(volume);
     }
 
     /** Whether outcomes that were recorded under other settings can be kept. */

@@ -4,7 +4,7 @@ import java.util.UUID;
 
 /** Formats a key or an object for messages. Calls {@code toString} only on types for which that is cheap and safe. */
 final class KeyName {
-    private static final int MOST_CHARACTERS = 60;
+    private static final int MAX_LENGTH = 60;
 
     private KeyName() {}
 
@@ -16,7 +16,7 @@ final class KeyName {
                 || key instanceof Boolean
                 || key instanceof Character) {
             String text = key.toString();
-            return text.length() <= MOST_CHARACTERS ? text : text.substring(0, MOST_CHARACTERS) + "...";
+            return text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH) + "...";
         }
         String type = key.getClass().getName();
         return type.substring(type.lastIndexOf('.') + 1) + "@" + Integer.toHexString(System.identityHashCode(key));

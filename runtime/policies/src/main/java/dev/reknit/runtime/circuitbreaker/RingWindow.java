@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
  * could do harm.
  */
 final class RingWindow extends Window {
-    static final int MOST = (1 << 20) - 1;
+    static final int MAX_SIZE = (1 << 20) - 1;
 
     private static final int COUNT_BITS = 20;
     private static final int LAP_MASK = (1 << 21) - 1;
@@ -23,7 +23,7 @@ final class RingWindow extends Window {
     private static final int MARKED_SHIFT = 2;
     private static final int INDEX_SHIFT = MARKED_SHIFT + COUNT_BITS;
     private static final int LAP_SHIFT = INDEX_SHIFT + COUNT_BITS;
-    private static final long MARKED_MASK = (long) MOST << MARKED_SHIFT;
+    private static final long MARKED_MASK = (long) MAX_SIZE << MARKED_SHIFT;
 
     /** Each entry has the lap in its upper bits and the outcome in the lowest. The initial lap is -1. */
     private final AtomicIntegerArray ring;
@@ -113,7 +113,7 @@ final class RingWindow extends Window {
     }
 
     private static int index(long word) {
-        return (int) (word >>> INDEX_SHIFT) & MOST;
+        return (int) (word >>> INDEX_SHIFT) & MAX_SIZE;
     }
 
     private static int lap(long word) {

@@ -88,8 +88,8 @@ interface Source {
      * variable's name.
      */
     record Variables(Map<String, String> byName) implements Source {
-        private static final int SHORTEST = 4;
-        private static final int MOST_LETTERS = 2;
+        private static final int MIN_LENGTH = 4;
+        private static final int MAX_DISTANCE = 2;
 
         /**
          * Returns a message for each name that is a near miss of an attribute. Other names may belong to the
@@ -123,10 +123,10 @@ interface Source {
         }
 
         private static Optional<String> misspelt(String last, List<String> attributes) {
-            return last.length() < SHORTEST || attributes.contains(last)
+            return last.length() < MIN_LENGTH || attributes.contains(last)
                     ? Optional.empty()
                     : Spelling.nearest(last, attributes.stream())
-                            .filter(each -> Spelling.distance(last, each) <= MOST_LETTERS);
+                            .filter(each -> Spelling.distance(last, each) <= MAX_DISTANCE);
         }
 
         @Override

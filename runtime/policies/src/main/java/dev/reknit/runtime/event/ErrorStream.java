@@ -16,7 +16,7 @@ public final class ErrorStream implements Listener {
     /** The instance of the process. */
     public static final ErrorStream INSTANCE = new ErrorStream(ErrorStream::print);
 
-    private static final int MOST = 1_000;
+    private static final int MAX_LINES_PER_CODE = 1_000;
 
     /** Stored as strings, because a class would retain the class loader of a stopped application. */
     private final Map<String, Set<String>> writtenByCode = new ConcurrentHashMap<>();
@@ -39,7 +39,7 @@ public final class ErrorStream implements Listener {
         }
         Set<String> written =
                 writtenByCode.computeIfAbsent(event.eventCode().name(), code -> ConcurrentHashMap.newKeySet());
-        if (written.size() < MOST
+        if (written.size() < MAX_LINES_PER_CODE
                 && written.add(event.site() != null ? event.getClass().getName() + " " + event.site() : line(event))) {
             printer.accept(event);
         }

@@ -16,7 +16,7 @@ public final class ExportedHistograms {
             .mapToObj(Duration::ofMillis)
             .toList();
 
-    private static final int MOST_RECORDINGS = 64;
+    private static final int MAX_RECORDINGS = 64;
 
     private ExportedHistograms() {}
 
@@ -25,6 +25,6 @@ public final class ExportedHistograms {
      * beyond 64,000 calls a second, the histogram has too few values, but the right distribution.
      */
     public static int recordings(int times) {
-        return Math.min(times, MOST_RECORDINGS);
+        return Math.min(times, MAX_RECORDINGS);
     }
 }

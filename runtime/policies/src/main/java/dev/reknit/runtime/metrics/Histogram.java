@@ -38,7 +38,7 @@ public final class Histogram implements Instrument {
         void take(long value, int times);
     }
 
-    void tell(Taker next) {
+    void forwardTo(Taker next) {
         taker = next;
     }
 
@@ -58,9 +58,9 @@ public final class Histogram implements Instrument {
         sum.add(taken * times);
         largest.accumulate(taken);
         row(bucket / ROW).getAndAdd(bucket % ROW, times);
-        Taker told = taker;
-        if (told != null) {
-            told.take(taken, times);
+        Taker receiver = taker;
+        if (receiver != null) {
+            receiver.take(taken, times);
         }
     }
 

@@ -69,7 +69,7 @@ public final class Metrics {
         Subscriber own = new Subscriber(listener);
         synchronized (this) {
             collect();
-            meters.values().forEach(each -> tell(own, () -> listener.added(each)));
+            meters.values().forEach(each -> deliver(own, () -> listener.added(each)));
             subscribers.add(own);
             count();
         }
@@ -198,7 +198,7 @@ public final class Metrics {
         for (Meter each : List.copyOf(meters.values())) {
             if (!each.lives()) {
                 meters.remove(each.id());
-                subscribers.forEach(subscriber -> tell(subscriber, () -> subscriber.listener.removed(each)));
+                subscribers.forEach(subscriber -> deliver(subscriber, () -> subscriber.listener.removed(each)));
             }
         }
     }
@@ -212,13 +212,13 @@ public final class Metrics {
         Meter added = new Meter(id);
         add(instrument, added);
         meters.put(id, added);
-        subscribers.forEach(subscriber -> tell(subscriber, () -> subscriber.listener.added(added)));
+        subscribers.forEach(subscriber -> deliver(subscriber, () -> subscriber.listener.added(added)));
     }
 
     private void add(Instrument instrument, Meter to) {
         to.add(instrument);
         if (instrument instanceof Histogram histogram) {
-            histogram.tell((value, times) -> measured(to, value, times));
+            histogram.forwardTo((value, times) -> measured(to, value, times));
         }
     }
 
@@ -229,13 +229,13 @@ public final class Metrics {
         }
         MEASURED.set(meter);
         try {
-            subscribers.forEach(each -> tell(each, () -> each.listener.measured(meter, value, times)));
+            subscribers.forEach(each -> deliver(each, () -> each.listener.measured(meter, value, times)));
         } finally {
             MEASURED.set(null);
         }
     }
 
-    private void tell(Subscriber subscriber, Runnable what) {
+    private void deliver(Subscriber subscriber, Runnable what) {
         try {
             what.run();
         } catch (Throwable failure) {

@@ -42,8 +42,13 @@ public record Estimate(Lifetimes seen, double confidence) {
      * Returns whether the estimate is significant: there were enough failures to estimate more than the order of
      * magnitude.
      */
-    public boolean isTelling() {
+    public boolean isSignificant() {
         return seen.failures() >= TELLING;
+    }
+
+    /** An alias of {@link #isSignificant}. */
+    public boolean isTelling() {
+        return isSignificant();
     }
 
     /** Failures in an hour. */

@@ -12,7 +12,7 @@ final class RetryDeadline {
     private static final long NONE = 0;
 
     private final Run run;
-    private final long mostNanos;
+    private final long maxNanos;
     private long ticket = NONE;
     private Deadline deadline = Deadline.NONE;
 
@@ -22,9 +22,9 @@ final class RetryDeadline {
      * @param mostNanos the time within which retries may begin; 0 for no limit
      * @param begun the admission's ticket from the watch; 0 or less if there is none
      */
-    RetryDeadline(Run run, long mostNanos, long begun) {
+    RetryDeadline(Run run, long maxNanos, long begun) {
         this.run = run;
-        this.mostNanos = mostNanos;
+        this.maxNanos = maxNanos;
         if (begun > 0) {
             ticket = begun;
             if (run.method().asynchronous()) {
@@ -40,7 +40,7 @@ final class RetryDeadline {
      * @return the time left, in nanoseconds; {@link Watch#NEVER} if there is no limit
      */
     long begin() {
-        if (mostNanos == 0) {
+        if (maxNanos == 0) {
             return Watch.NEVER;
         }
         if (ticket != NONE) {
@@ -50,11 +50,11 @@ final class RetryDeadline {
             return deadline.leftNanos();
         }
         if (run.method().asynchronous()) {
-            deadline = Deadline.in(run.environment(), mostNanos);
+            deadline = Deadline.in(run.environment(), maxNanos);
         } else {
-            ticket = watch().enter(mostNanos, false);
+            ticket = watch().enter(maxNanos, false);
         }
-        return mostNanos;
+        return maxNanos;
     }
 
     /** Unregisters the call from the watch. */

@@ -43,13 +43,13 @@ final class RetryPolicy implements Policy {
     private final boolean ofClass;
 
     /** Identifies a class-level annotation by its values, for {@link GivenUp}. */
-    private final int said;
+    private final int annotationHash;
 
     RetryPolicy(Retry retry, PlanContext context) {
         environment = context.environment();
         intercepted = context.method().isIntercepted();
         ofClass = !context.method().isOfMethod(Retry.class);
-        said = ofClass ? retry.hashCode() : 0;
+        annotationHash = ofClass ? retry.hashCode() : 0;
         exposesAttempt = retry.exposeAttempt();
         settings = RetrySettings.of(
                 retry, context.method().mentions("Step") && context.method().annotation(Step.class) != null);
@@ -140,14 +140,14 @@ final class RetryPolicy implements Policy {
      */
     boolean wasGivenUpWithin(Run run) {
         Throwable failure = run.failure();
-        return ofClass && failure != null && GivenUp.remove(failure, run, said);
+        return ofClass && failure != null && GivenUp.remove(failure, run, annotationHash);
     }
 
     /** Records that a call has exhausted its retries, for the calls around it. */
     void givesUp(Run run) {
         Throwable failure = run.failure();
         if (ofClass && failure != null) {
-            GivenUp.add(failure, run, said);
+            GivenUp.add(failure, run, annotationHash);
         }
     }
 

@@ -105,7 +105,7 @@ class Frame extends AtomicLong {
     }
 
     /** Returns whether the owner has terminated, or there is none. */
-    final boolean isForsaken() {
+    final boolean isOrphaned() {
         Thread thread = owner.get();
         return thread == null || !thread.isAlive();
     }

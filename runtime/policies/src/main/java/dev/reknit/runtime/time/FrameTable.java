@@ -55,7 +55,7 @@ final class FrameTable {
             Frame[] all = frames;
             int at = beginInOwn(all, me, running);
             if (at < 0) {
-                at = beginInForsaken(all, me, running);
+                at = beginInOrphaned(all, me, running);
             }
             if (at < 0 && (all.length >= COMFORTABLE || isNested(all, me))) {
                 at = beginAnywhere(all, me, running);
@@ -80,11 +80,11 @@ final class FrameTable {
         return -1;
     }
 
-    private static int beginInForsaken(Frame[] all, Thread me, long running) {
+    private static int beginInOrphaned(Frame[] all, Thread me, long running) {
         int hash = hash(me);
         for (int i = 0; i < PROBES; i++) {
             int at = probe(hash, i, all.length);
-            if (all[at].isForsaken() && all[at].takeOver(me, running)) {
+            if (all[at].isOrphaned() && all[at].takeOver(me, running)) {
                 return at;
             }
         }

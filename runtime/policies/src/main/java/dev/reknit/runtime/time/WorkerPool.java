@@ -26,7 +26,7 @@ public final class WorkerPool {
     /** An alias of {@code reknit/threads/max}. */
     public static final String MOST = "reknit/threads/most";
 
-    private static final int DEFAULT_MOST = 1_000;
+    private static final int DEFAULT_MAX = 1_000;
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -68,7 +68,7 @@ public final class WorkerPool {
     private volatile boolean refused;
 
     /** When exhaustion was last reported. */
-    private long toldNanos = System.nanoTime() - SILENCE_NANOS;
+    private long reportedNanos = System.nanoTime() - SILENCE_NANOS;
 
     /**
      * Creates a pool without threads.
@@ -88,8 +88,8 @@ public final class WorkerPool {
 
     /** Returns the configured limit on the threads of a pool, or the default if none above 0 is set. */
     public static int most() {
-        int asked = Integer.getInteger(MAX, Integer.getInteger(MOST, DEFAULT_MOST));
-        return asked > 0 ? asked : DEFAULT_MOST;
+        int asked = Integer.getInteger(MAX, Integer.getInteger(MOST, DEFAULT_MAX));
+        return asked > 0 ? asked : DEFAULT_MAX;
     }
 
     /**
@@ -125,7 +125,7 @@ public final class WorkerPool {
         } finally {
             lock.unlock();
         }
-        tell(shortage);
+        report(shortage);
         return served;
     }
 
@@ -147,7 +147,7 @@ public final class WorkerPool {
         } finally {
             lock.unlock();
         }
-        tell(shortage);
+        report(shortage);
         return served ? 0 : refused ? AFTER_REFUSAL_NANOS : PATIENCE_NANOS;
     }
 
@@ -179,15 +179,15 @@ public final class WorkerPool {
     /** Returns the number of threads if exhaustion is to be reported now, and otherwise {@link #NOTHING}. */
     private int shortage() {
         long now = System.nanoTime();
-        if (threads < most && !refused || now - toldNanos < SILENCE_NANOS) {
+        if (threads < most && !refused || now - reportedNanos < SILENCE_NANOS) {
             return NOTHING;
         }
-        toldNanos = now;
+        reportedNanos = now;
         return threads;
     }
 
     /** Called without the lock, because the listener may run the application's code. */
-    private void tell(int shortage) {
+    private void report(int shortage) {
         if (shortage != NOTHING) {
             exhausted.accept(shortage);
         }

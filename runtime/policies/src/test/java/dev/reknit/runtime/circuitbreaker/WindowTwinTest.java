@@ -17,7 +17,7 @@ class WindowTwinTest {
     private static final int STEPS = 400;
 
     @Property
-    void bits_areTheLatestOutcomes(@ForAll @IntRange(min = 1, max = BitWindow.MOST) int size, @ForAll long seed) {
+    void bits_areTheLatestOutcomes(@ForAll @IntRange(min = 1, max = BitWindow.MAX_SIZE) int size, @ForAll long seed) {
         compareCounts(new BitWindow(size), size, new Random(seed), STEPS);
     }
 

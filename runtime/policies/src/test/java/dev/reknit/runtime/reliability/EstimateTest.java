@@ -38,6 +38,7 @@ class EstimateTest {
         assertThat(mtbf.value()).isCloseTo(400, within(1e-9));
         assertThat(mtbf.low()).isCloseTo(400 * 0.3177, within(0.05));
         assertThat(mtbf.high()).isCloseTo(400 * 5.6281, within(0.1));
+        assertThat(estimate.isSignificant()).isFalse();
         assertThat(estimate.isTelling()).isFalse();
         assertThat(estimate.reliability(400).value()).isCloseTo(Math.exp(-1), within(1e-9));
     }

@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** The shutdown hook: writes the weave report, and publishes the pending events. */
-final class Ending extends Thread {
+final class ShutdownHook extends Thread {
     private final Outcome outcome;
     private final @Nullable WeaveReport report;
     private final @Nullable Path file;
 
-    Ending(Outcome outcome, @Nullable WeaveReport report, @Nullable Path file) {
+    ShutdownHook(Outcome outcome, @Nullable WeaveReport report, @Nullable Path file) {
         super(null, null, "reknit-ending", 0, false);
         this.outcome = outcome;
         this.report = report;
