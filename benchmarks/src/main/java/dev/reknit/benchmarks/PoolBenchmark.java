@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** A call of one of three instances behind a field, beside a direct call of the first and {@link PoolPeers}. */
+/** Measures a call through a pool of three instances, against a direct call and the {@link PoolPeers}. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -27,9 +27,9 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 500, timeUnit = TimeUnit.MILLISECONDS)
 @SuppressWarnings("NullAway.Init") // filled by Reknit and by JMH
 public class PoolBenchmark {
-    /** What the instances can do. */
+    /** The interface of the pool's members. */
     public interface Store {
-        /** Some work on a number. */
+        /** Computes a value from a key. */
         long get(long key);
     }
 
@@ -49,7 +49,7 @@ public class PoolBenchmark {
     private static final class Broken implements Store {
         private static final IllegalStateException DOWN = new IllegalStateException("down");
 
-        /** Inlined, throwing would be a jump. */
+        /** Not inlined, because the JIT compiler would turn the throw into a jump. */
         @CompilerControl(CompilerControl.Mode.DONT_INLINE)
         @Override
         public long get(long key) {
@@ -94,7 +94,7 @@ public class PoolBenchmark {
     private Store store;
     private long key;
 
-    /** Chooses what is called. */
+    /** Selects the contender. */
     @Setup
     public void choose() {
         store = switch (by) {
@@ -112,7 +112,7 @@ public class PoolBenchmark {
         };
     }
 
-    /** Ends the threads of the peers. */
+    /** Stops the threads of the peers. */
     @TearDown
     public void end() {
         peers.close();

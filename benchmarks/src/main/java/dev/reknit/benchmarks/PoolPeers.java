@@ -30,12 +30,15 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.loadbalancer.core.RoundRobinLoadBalancer;
 import org.springframework.cloud.loadbalancer.support.ServiceInstanceListSuppliers;
 
-/** What others have for pools. Of the balancers only the choice is measured: the instance is then called directly, without a network. */
+/**
+ * The equivalents of a pool in other libraries. For load balancers only the selection is measured: the chosen instance
+ * is called directly, without a network.
+ */
 final class PoolPeers {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
 
-    /** What the exception itself costs. */
+    /** A hand-written failover, which shows the cost of the exception itself. */
     static Store byHand(List<Store> stores) {
         return key -> {
             try {
@@ -76,7 +79,7 @@ final class PoolPeers {
         timer.shutdownNow();
     }
 
-    /** As its blocking client chooses. The port is the index of the instance. */
+    /** Selects an instance as Spring Cloud's blocking client does. The port is the index of the instance. */
     static Store springCloud(List<Store> stores) {
         ServiceInstance[] instances = IntStream.range(0, stores.size())
                 .mapToObj(each -> new DefaultServiceInstance("store" + each, "stores", "localhost", each, false))
@@ -90,7 +93,7 @@ final class PoolPeers {
                 .get(key);
     }
 
-    /** The picker of the policy round_robin, over connections that are ready. */
+    /** Uses the picker of gRPC's round_robin policy, over connections that are ready. */
     static Store grpc(List<Store> stores) {
         GrpcChannel channel = new GrpcChannel(stores);
         List<EquivalentAddressGroup> addresses = IntStream.range(0, stores.size())

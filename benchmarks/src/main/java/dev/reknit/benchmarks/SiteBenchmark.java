@@ -13,7 +13,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Calls one site. Each contender runs in a process of its own, where no other's classes are loaded. */
+/** Calls one guarded method. Each contender runs in its own process, which loads no other contender's classes. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -21,10 +21,10 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 4, time = 500, timeUnit = TimeUnit.MILLISECONDS)
 @Measurement(iterations = 5, time = 500, timeUnit = TimeUnit.MILLISECONDS)
 public abstract class SiteBenchmark {
-    /** Not a constant for the compiler. */
+    /** A non-final field, so that the JIT compiler cannot fold it. */
     protected String key = "key";
 
-    /** What is called; set by {@link #lay}. */
+    /** The method under test; set by {@link #lay}. */
     @SuppressWarnings("NullAway.Init")
     protected Site site;
 

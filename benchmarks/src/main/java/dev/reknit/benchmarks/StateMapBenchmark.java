@@ -3,13 +3,13 @@ package dev.reknit.benchmarks;
 import dev.reknit.benchmarks.state.Book;
 import java.util.Random;
 
-/** Changes entries of a map; the same ones each time. */
+/** Changes the same entries of a map in each operation. */
 public abstract class StateMapBenchmark extends StateBenchmark {
-    /** What is changed; set by {@link #fill}. */
+    /** The map under test; set by {@link #fill}. */
     @SuppressWarnings("NullAway.Init")
     protected Book book;
 
-    /** The numbers of the entries, all over the map and in no order; set by {@link #fill}. */
+    /** The keys to change, drawn at random from the whole map; set by {@link #fill}. */
     @SuppressWarnings("NullAway.Init")
     protected long[] changed;
 

@@ -13,8 +13,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Writes outside of scopes, by a class that is woven and by one that is not. Tenths of a nanosecond are looked for, and the machine
- * changes by more than that within seconds. So the processes are short, and {@code run.sh} has them take turns, many times.
+ * Measures writes outside of scopes, by a woven and an unwoven class. The differences are tenths of a nanosecond, and
+ * the machine's speed drifts by more than that within seconds. The processes are therefore short, and {@code run.sh}
+ * alternates them many times.
  */
 @Warmup(iterations = 3, time = 200, timeUnit = TimeUnit.MILLISECONDS)
 @Measurement(iterations = 2, time = 200, timeUnit = TimeUnit.MILLISECONDS)
@@ -22,7 +23,7 @@ public class StateOutsideBenchmark extends StateBenchmark {
     @Param({"Plain", "Reknit"})
     public String by = "";
 
-    /** Whether there never was a scope in this process, this thread had some before, or another one has one now. */
+    /** Where scopes exist: never in this process, earlier on this thread, or now on another thread. */
     @Param({"never", "before", "elsewhere"})
     public String scopes = "";
 

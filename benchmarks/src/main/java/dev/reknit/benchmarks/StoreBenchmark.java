@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Keeps something in a folder of its own. Each contender runs in a process of its own. */
+/** The base class of benchmarks that store data in a scratch folder. Each contender runs in its own process. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -46,10 +46,10 @@ public abstract class StoreBenchmark {
         Scratch.delete(folder);
     }
 
-    /** Puts into the folder what is to be there, and opens what is to be open. */
+    /** Populates the folder, and opens the contender. */
     protected abstract void open() throws IOException;
 
-    /** Records of which each is another. The array is the same, and cannot be made shorter by compressing it. */
+    /** Returns distinct, incompressible records. They all reuse one array. */
     protected final Iterable<byte[]> records(int count) {
         Random random = new Random(1);
         return () -> Stream.generate(() -> {
@@ -60,6 +60,6 @@ public abstract class StoreBenchmark {
                 .iterator();
     }
 
-    /** Closes what is open in the folder. */
+    /** Closes the contender. */
     protected void close() throws IOException {}
 }

@@ -21,7 +21,7 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Calls under a lock that nobody else wants. */
+/** Measures calls under an uncontended lock. */
 final class Locks implements AutoCloseable {
     private final Connection connection;
     private final HikariDataSource pool = new HikariDataSource();

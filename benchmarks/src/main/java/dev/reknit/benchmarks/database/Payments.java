@@ -41,7 +41,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Transactions that insert a row, with or without a second thing that is kept. All take their connections from pools of Agroal. */
+/** Transactions that insert a row, with or without a second resource. All take their connections from Agroal pools. */
 final class Payments implements AutoCloseable {
     private static final String INSERT = "insert into ledger values (?)";
     private static final String STORE = "payments";
@@ -55,7 +55,7 @@ final class Payments implements AutoCloseable {
     private final Account account;
     private final StoredBeside beside;
 
-    /** Written before, so that a force has no size to save. */
+    /** Preallocated, so that an fsync does not have to write the file's size. */
     private final FileChannel file;
 
     private final ByteBuffer record = ByteBuffer.allocateDirect(RECORD_BYTES);
@@ -104,7 +104,9 @@ final class Payments implements AutoCloseable {
         beside = new StoredBeside();
     }
 
-    /** The floor comes first: the two forces that it takes, by hand, with nothing that ties them together. */
+    /**
+     * Returns the contenders. The first is the lower bound: the two necessary fsyncs, by hand and without coordination.
+     */
     Map<String, Call> contenders() throws SQLException {
         DataSource joined = AtomicDataSource.of(plain);
         DataSource enlisting = enlisting(Driver.class);
@@ -193,7 +195,7 @@ final class Payments implements AutoCloseable {
         return made;
     }
 
-    /** What was measured has to have been done. */
+    /** Verifies that the measured transactions took effect. */
     void check() {
         Long rows = new JdbcTemplate(plain).queryForObject("select sum(cents) from ledger", Long.class);
         if (rows == null || rows != account.cents + beside.cents) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
 import java.util.List;
 
-/** What was measured, of all contenders: the class of a benchmark, its parameters and the number of threads. */
+/** One row of the report: the class of a benchmark, its parameters and the number of threads. */
 record Case(String benchmark, boolean trace, boolean fails, int threads) {
     private static final List<String> BENCHMARKS = List.of(
             "Retry",
@@ -25,7 +25,7 @@ record Case(String benchmark, boolean trace, boolean fails, int threads) {
             "RetryFailing",
             "FirstCall");
 
-    /** As the table has them. */
+    /** The order of the table's rows. */
     static final Comparator<Case> ORDER = Comparator.<Case, Integer>comparing(
                     each -> BENCHMARKS.indexOf(each.benchmark))
             .thenComparing(Case::threads)
@@ -40,7 +40,7 @@ record Case(String benchmark, boolean trace, boolean fails, int threads) {
                 result.get("threads").asInt());
     }
 
-    /** What the table calls it. */
+    /** Returns the title of the row. */
     String title() {
         String title = switch (benchmark) {
             case "Retry" -> "retry";
@@ -65,7 +65,7 @@ record Case(String benchmark, boolean trace, boolean fails, int threads) {
         return threads == 1 ? title : title + ", " + threads + " threads";
     }
 
-    /** Whether the classes that are defined are counted with what is allocated. */
+    /** Returns whether the allocation figure includes the definition of classes. */
     boolean definesClasses() {
         return benchmark.equals("FirstCall");
     }

@@ -3,14 +3,14 @@ package dev.reknit.benchmarks.report;
 import java.util.Optional;
 
 /**
- * The version of Java that something was measured on. Of others than the first, the tables have ours alone.
+ * The Java version of a measurement. For all versions but the first, the tables show only Reknit.
  *
  * @param version such as {@code 17}
  */
 record Java(String version, boolean isFirst) {
     static final String OURS = "Reknit";
 
-    /** What the table calls a contender; empty if it is left out. */
+    /** Returns the column title of a contender; empty if it is omitted. */
     Optional<String> contender(String by) {
         if (isFirst) {
             return Optional.of(by);

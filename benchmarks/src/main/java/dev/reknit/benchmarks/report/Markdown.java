@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** The forms that figures take in a table. */
+/** Formats figures for Markdown tables. */
 final class Markdown {
-    /** The share of a figure from which on its spread is told. */
+    /** The relative spread from which the spread is shown. */
     private static final double LARGE = 0.25;
 
     private Markdown() {}
@@ -15,25 +15,25 @@ final class Markdown {
         return List.of(cells).stream().map(Object::toString).collect(Collectors.joining(" | ", "| ", " |\n"));
     }
 
-    /** Three digits that count. */
+    /** Formats a number with three significant digits. */
     static String number(double value) {
         int decimals = value < 10 ? 2 : value < 100 ? 1 : 0;
         return String.format(Locale.ROOT, "%,." + decimals + "f", value);
     }
 
-    /** Without unit; with the spread where that is large. */
+    /** Formats nanoseconds without a unit, and with the spread if that is large. */
     static String nanos(Figure figure) {
         return number(figure.nanos()) + spread(figure, 1);
     }
 
-    /** With the unit that suits it; with the spread where that is large. */
+    /** Formats a time with a suitable unit, and with the spread if that is large. */
     static String time(Figure figure) {
         double unit = figure.nanos() < 1_000 ? 1 : figure.nanos() < 1_000_000 ? 1_000 : 1_000_000;
         String name = unit == 1 ? " ns" : unit == 1_000 ? " µs" : " ms";
         return number(figure.nanos() / unit) + spread(figure, unit) + name;
     }
 
-    /** So many in a second. */
+    /** Formats a rate per second. */
     static String rate(Figure figure) {
         return String.format(Locale.ROOT, "%,.0f", figure.nanos()) + spread(figure, 1);
     }

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** A picture of what something costs at all sizes: lines on paper that is logarithmic both ways, as SVG. */
+/** An SVG log-log plot of time against size. */
 final class SizePlot {
     private static final int LEFT = 100;
     private static final int RIGHT = 620;
@@ -18,7 +18,7 @@ final class SizePlot {
     private static final int HEIGHT = 470;
     private static final List<String> TIMES = List.of(" ns", " µs", " ms", " s");
 
-    /** Told apart also by those who see fewer colours (Okabe and Ito). */
+    /** A palette that is distinguishable with colour vision deficiency (Okabe and Ito). */
     private static final List<String> COLOURS =
             List.of("#D55E00", "#0072B2", "#009E73", "#CC79A7", "#E69F00", "#56B4E9", "#000000");
 
@@ -31,17 +31,17 @@ final class SizePlot {
     private final StringBuilder svg = new StringBuilder();
 
     /**
-     * What is written beside the lines.
+     * The labels of a plot.
      *
-     * @param across what the sizes are of
-     * @param up what takes the time
+     * @param across the label of the x-axis
+     * @param up the label of the y-axis
      */
     record Words(String title, String across, String up) {}
 
     /**
      * Creates a plot.
      *
-     * @param lines of each contender, the nanoseconds by the number of entries; not empty
+     * @param lines for each contender, the nanoseconds by number of entries; not empty
      */
     SizePlot(Words words, Map<String, SortedMap<Integer, Double>> lines) {
         this.words = words;
@@ -105,7 +105,7 @@ final class SizePlot {
         add("<path d=\"M%.1f %.1fL%.1f %.1f\" stroke=\"#d0d0d0\"/>", fromX, fromY, toX, toY);
     }
 
-    /** As the legend has them: in the order of where the lines get to. */
+    /** Returns the lines in the order of the legend: highest maximum first. */
     private List<Map.Entry<String, SortedMap<Integer, Double>>> highestFirst() {
         return lines.entrySet().stream()
                 .sorted(Comparator.comparing(each -> -max(each.getValue().values())))
@@ -113,7 +113,7 @@ final class SizePlot {
     }
 
     private String colour(String name) {
-        // Ours is the first, whoever else is there.
+        // Reknit always gets the first colour.
         List<String> others =
                 lines.keySet().stream().filter(each -> !each.equals("Reknit")).toList();
         return COLOURS.get((others.indexOf(name) + 1) % COLOURS.size());

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What was measured, of all contenders: changes of state that can go back.
+ * One row of the report on rollback.
  *
- * @param scopes of writes outside of scopes, where the scopes are
+ * @param scopes for writes outside of scopes, where scopes exist
  */
 record StateCase(String benchmark, String method, String scopes, int entries, int changes) {
     private static final List<String> BENCHMARKS = List.of("Outside", "Scope", "Write", "Commit", "Rollback", "Size");
@@ -16,7 +16,7 @@ record StateCase(String benchmark, String method, String scopes, int entries, in
             List.of("setter", "loop", "array", "nothing", "oneWrite", "first", "again", "puts");
     private static final List<String> SCOPES = List.of("never", "before", "elsewhere");
 
-    /** As the table has them: what is outside of scopes, what is small, what is large. */
+    /** The order of the table's rows: writes outside of scopes, then small cases, then large ones. */
     static final Comparator<StateCase> ORDER = Comparator.<StateCase, Integer>comparing(
                     each -> BENCHMARKS.indexOf(each.benchmark))
             .thenComparing(each -> METHODS.indexOf(each.method))
@@ -24,7 +24,7 @@ record StateCase(String benchmark, String method, String scopes, int entries, in
             .thenComparing(StateCase::entries)
             .thenComparing(StateCase::changes);
 
-    /** How many changes there are where sizes are compared. */
+    /** The number of changes in the cases that compare sizes. */
     private static final int FEW = 10;
 
     static boolean isOne(JsonNode result) {
@@ -45,7 +45,7 @@ record StateCase(String benchmark, String method, String scopes, int entries, in
         return benchmark.equals("Size");
     }
 
-    /** What the table calls it. */
+    /** Returns the title of the row. */
     String title() {
         return switch (benchmark) {
             case "Outside" -> outside() + where();

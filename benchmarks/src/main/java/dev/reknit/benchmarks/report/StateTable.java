@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
-/** What it costs to be able to go back, and to do so: the results of JMH. */
+/** The table of JMH results on the cost of change tracking and rollback. */
 final class StateTable {
     private final SortedMap<StateCase, Map<String, List<JsonNode>>> cases = new TreeMap<>(StateCase.ORDER);
     private final Set<String> options = new LinkedHashSet<>();
@@ -32,7 +32,7 @@ final class StateTable {
         return cases.isEmpty();
     }
 
-    /** What the virtual machine was told, such as which collector to use. */
+    /** Returns the JVM options of the runs, such as the choice of collector. */
     String options() {
         return options.isEmpty()
                 ? ""

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What was measured, of all contenders: something that is kept in files.
+ * One row of the report on stores.
  *
- * @param method what was done, where a benchmark does several things
- * @param entries of what is read or written; 0 where there is no number
+ * @param method the benchmark method, if the class has several
+ * @param entries the number of entries read or written; 0 if not applicable
  */
 record StoreCase(String benchmark, String method, int threads, int entries) {
     private static final List<String> BENCHMARKS =
             List.of("Append", "Async", "Lag", "Transfer", "Replay", "ReplayCold", "Snapshot", "Encode", "Object");
 
-    /** Those of each benchmark that does several things. */
+    /** The methods of the benchmarks that have several, in the order of the table. */
     private static final List<String> METHODS = List.of(
             "one",
             "two",
@@ -30,14 +30,14 @@ record StoreCase(String benchmark, String method, int threads, int entries) {
             "recover",
             "replay");
 
-    /** As the table has them. */
+    /** The order of the table's rows. */
     static final Comparator<StoreCase> ORDER = Comparator.<StoreCase, Integer>comparing(
                     each -> BENCHMARKS.indexOf(each.benchmark))
             .thenComparing(each -> METHODS.indexOf(each.method))
             .thenComparing(StoreCase::threads)
             .thenComparing(StoreCase::entries);
 
-    /** The size that the table has. */
+    /** The size that the table shows. */
     private static final int MILLION = 1_000_000;
 
     static boolean isOne(JsonNode result) {
@@ -53,17 +53,17 @@ record StoreCase(String benchmark, String method, int threads, int entries) {
                 result.at("/params/entries").asInt());
     }
 
-    /** Whether the figures are calls in a second, not nanoseconds. */
+    /** Returns whether the figures are calls per second instead of nanoseconds. */
     boolean isRate() {
         return benchmark.equals("Append") || benchmark.equals("Async");
     }
 
-    /** Whether the picture shows it rather than the table. */
+    /** Returns whether the case appears only in a plot, and not in the table. */
     boolean isOnlyDrawn() {
         return entries > 0 && entries != MILLION;
     }
 
-    /** What the table calls it. */
+    /** Returns the title of the row. */
     String title() {
         return switch (benchmark) {
             case "Append" -> "durable appends in a second, " + callers();

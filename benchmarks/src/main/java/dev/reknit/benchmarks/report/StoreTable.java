@@ -8,15 +8,17 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What it costs to keep something in files: the results of JMH, a row per case. Several runs of one case make one figure. */
+/**
+ * The table of JMH results on stores, with one row for each case. Several runs of a case are combined into one figure.
+ */
 final class StoreTable {
     private final SortedMap<StoreCase, Map<String, List<JsonNode>>> cases = new TreeMap<>(StoreCase.ORDER);
 
     /**
-     * A picture of what something costs at all sizes.
+     * A plot of time against size.
      *
-     * @param file its name
-     * @param lines of each contender, the nanoseconds by the number of entries; not empty
+     * @param file the file name
+     * @param lines for each contender, the nanoseconds by number of entries; not empty
      */
     record Picture(String file, SizePlot.Words words, Map<String, SortedMap<Integer, Double>> lines) {}
 
@@ -44,7 +46,7 @@ final class StoreTable {
         return grid.markdown("what");
     }
 
-    /** What is drawn: the cases that there are several sizes of. */
+    /** Returns the plots of the cases that were measured at several sizes. */
     List<Picture> pictures() {
         return List.of(
                         new Picture(

@@ -16,8 +16,8 @@ import net.bytebuddy.jar.asm.commons.Remapper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defines copies of a class under new names, with those of its nested classes that it refers to. The
- * copies are made of the class file, so that they are woven if that is.
+ * Defines copies of a class under new names, including the nested classes that it refers to. The copies are made from
+ * the class file, so they are woven if the original is.
  */
 final class ClassCopier {
     private final Class<?> template;
@@ -72,7 +72,7 @@ final class ClassCopier {
         }
     }
 
-    /** Renames the class and what is nested in it, and remembers what it came across. */
+    /** Renames a class and its nested classes, and records the names that it encounters. */
     private static final class Renaming extends Remapper {
         private final String from;
         private final String to;
@@ -105,7 +105,7 @@ final class ClassCopier {
         }
     }
 
-    /** Makes a class one that is nested in no other. */
+    /** Removes the nesting attributes, which makes a class top-level. */
     private static final class TopLevel extends ClassVisitor {
         TopLevel(ClassVisitor next) {
             super(Opcodes.ASM9, next);

@@ -32,23 +32,23 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** Exports the metrics of each library to one Prometheus registry by Micrometer, as its manual says. */
+/** Exports the metrics of each library to one Prometheus registry through Micrometer, as its manual recommends. */
 public final class Exports {
     private static final MeterRegistry REGISTRY = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
     private Exports() {}
 
-    /** What a scrape would give. */
+    /** Returns the text of a Prometheus scrape. */
     public static String scrape() {
         return ((PrometheusMeterRegistry) REGISTRY).scrape();
     }
 
-    /** Reknit's, until the result is closed. */
+    /** Exports Reknit's metrics, until the result is closed. */
     public static Metrics.Subscription ofReknit() {
         return Environment.system().metrics().subscribe(new Bridge());
     }
 
-    /** Counts are read when somebody asks; durations are handed over one by one, since Micrometer makes its own histograms. */
+    /** Counters are read on demand. Durations are recorded one by one, since Micrometer builds its own histograms. */
     private static final class Bridge implements MeterListener {
         private final Map<Meter, Timer> timers = new ConcurrentHashMap<>();
 
@@ -76,21 +76,21 @@ public final class Exports {
         }
     }
 
-    /** Resilience4j's, by its own module for Micrometer. */
+    /** Exports Resilience4j's metrics through its Micrometer module. */
     static void of(Retry retry, CircuitBreaker breaker, Bulkhead bulkhead) {
         new TaggedRetryMetricsPublisher(REGISTRY).publishMetrics(retry);
         new TaggedCircuitBreakerMetricsPublisher(REGISTRY).publishMetrics(breaker);
         new TaggedBulkheadMetricsPublisher(REGISTRY).publishMetrics(bulkhead);
     }
 
-    /** Failsafe has no metrics, but listeners: the least that tells how calls end. */
+    /** Failsafe has no metrics, so listeners count the outcomes of calls. */
     static void of(FailsafeExecutor<?> policies) {
         Counter returned = REGISTRY.counter("failsafe.calls", "result", "valueReturned");
         Counter thrown = REGISTRY.counter("failsafe.calls", "result", "exceptionThrown");
         policies.onSuccess(ignored -> returned.increment()).onFailure(ignored -> thrown.increment());
     }
 
-    /** SmallRye's, by its own adapter; before its first guard is made. */
+    /** Exports SmallRye's metrics through its adapter. Must be called before its first guard is created. */
     public static void ofSmallRye() {
         ExecutorService threads = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task);
@@ -111,7 +111,8 @@ public final class Exports {
         try {
             StandaloneFaultTolerance.configure(exporting);
         } catch (IllegalStateException tooLate) {
-            // In the smoke run, where other benchmarks have made guards in the same process; no figure is taken there.
+            // This happens only in the smoke run, where other benchmarks have already created guards. It takes no
+            // figures.
             threads.shutdown();
         }
     }

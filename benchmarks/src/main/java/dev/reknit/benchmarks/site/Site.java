@@ -1,8 +1,8 @@
 package dev.reknit.benchmarks.site;
 
-/** A method as a user would write it, which does its {@link Work} guarded by one contender. */
+/** A method as a user would write it, which guards its {@link Work} with one contender. */
 public abstract class Site {
-    /** What it does. */
+    /** The body of the method. */
     protected final Work work;
 
     /** Creates a site. */

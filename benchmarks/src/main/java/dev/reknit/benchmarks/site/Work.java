@@ -1,13 +1,13 @@
 package dev.reknit.benchmarks.site;
 
-/** The body of every method that is measured: so little that what surrounds it shows. */
+/** The body of every measured method. It is trivial, so that the overhead of the guard dominates. */
 public abstract class Work {
     private final String found = "found";
     private final String missing = "missing";
 
     private Work() {}
 
-    /** The attempt. */
+    /** Runs one attempt. */
     public abstract String get(String key);
 
     final String look(String key) {
@@ -20,17 +20,17 @@ public abstract class Work {
     }
 
     /**
-     * Work whose first attempt fails and whose second succeeds, and so on; for one thread.
+     * Work whose attempts alternately fail and succeed. Not thread-safe.
      *
-     * @param trace whether the exception is a new one with its stack trace, or one that was made before, without
+     * @param trace whether each exception is new and has a stack trace, or is preallocated without one
      */
     public static Work flaky(boolean trace) {
         return trace ? new Traced() : new Untraced();
     }
 
     /**
-     * Work that fails once in 8,192 times, so that the last ten thousand calls have a failure among them; for one thread.
-     * What it throws was made before.
+     * Work that fails once in 8,192 calls, so that every window of 10,000 calls has a failure. It throws a preallocated
+     * exception. Not thread-safe.
      */
     public static Work rarelyFailing() {
         return new RarelyFailing();
@@ -85,7 +85,7 @@ public abstract class Work {
         }
     }
 
-    /** What work throws that fails. */
+    /** The exception of failing work. */
     public static final class Failed extends RuntimeException {
         private static final long serialVersionUID = 1;
 

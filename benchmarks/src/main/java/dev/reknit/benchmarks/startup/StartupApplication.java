@@ -6,12 +6,14 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The program that is started: makes an object of each generated class, and prints
- * what it took: milliseconds of processor time, and its peak memory in kB (0 where there is no {@code /proc}). */
+/**
+ * The application that is started. It instantiates each generated class, and then prints its processor time in
+ * milliseconds and its peak memory in kB (0 without {@code /proc}).
+ */
 public final class StartupApplication {
     private StartupApplication() {}
 
-    /** Takes the number of classes. */
+    /** Runs the application. The argument is the number of classes. */
     public static void main(String[] arguments) throws Exception {
         int sum = 0;
         for (int i = 0; i < Integer.parseInt(arguments[0]); i++) {

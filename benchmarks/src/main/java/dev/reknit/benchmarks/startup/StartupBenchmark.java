@@ -15,9 +15,9 @@ import java.util.Map;
 import org.aspectj.weaver.loadtime.Agent;
 
 /**
- * Starts a program of many classes, few of which have an annotation, with one agent after the other,
- * in rounds, so that all see the same weather. Takes the wall time of the process and what it
- * says itself of its processor time and peak memory.
+ * Starts an application with many classes, few of them annotated, under each agent. The agents alternate in rounds, so
+ * that all see the same machine load. Records the wall time of each process, and the processor time and peak memory
+ * that it reports.
  */
 public final class StartupBenchmark {
     private static final int MANY = 200;
@@ -39,8 +39,9 @@ public final class StartupBenchmark {
             int classes, int annotated, String agent, List<Long> millis, List<Long> cpuMillis, List<Long> peakKb) {}
 
     /**
-     * Takes the JSON file to write, our agent's jar, the number of classes, and the number of rounds. With {@code brief}
-     * after these, it compares only our agent with none, for 200 annotated classes.
+     * Runs the benchmark. The arguments are the JSON file to write, the jar of Reknit's agent, the number of classes,
+     * and the number of rounds. A fifth argument {@code brief} compares only Reknit's agent with none, for 200
+     * annotated classes.
      */
     public static void main(String[] arguments) throws Exception {
         Path results = Path.of(arguments[0]).toAbsolutePath();
@@ -85,7 +86,9 @@ public final class StartupBenchmark {
         return runs.values();
     }
 
-    /** The same agent with rules, which select nothing, and methods of one class in fifty. */
+    /**
+     * Returns the commands for Reknit's agent with rules: once matching nothing, and once matching one class in fifty.
+     */
     private static Map<String, List<String>> withRules(Path program, Path reknit, Path results) throws IOException {
         String classPath = program + File.pathSeparator + StartupJars.libraries();
         Path directory = results.resolveSibling("startup");
@@ -115,7 +118,7 @@ public final class StartupBenchmark {
         return rules.toString();
     }
 
-    /** Options of the virtual machine and class path, for each agent. */
+    /** Returns the JVM options and class path for each agent. */
     private static Map<String, List<String>> commands(StartupJars jars, Path program, Path reknit) throws IOException {
         String classPath = program + File.pathSeparator + StartupJars.libraries();
         String withAspect = classPath + File.pathSeparator + jars.aspect();

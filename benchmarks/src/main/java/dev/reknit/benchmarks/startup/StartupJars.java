@@ -29,7 +29,7 @@ import net.bytebuddy.jar.asm.commons.SimpleRemapper;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Writes the jars that the processes run: the generated program, and agents. */
+/** Writes the jars that the processes run: the generated application, and the agents. */
 final class StartupJars {
     private static final int FAMILY = 10;
 
@@ -39,14 +39,14 @@ final class StartupJars {
         this.directory = Files.createDirectories(directory);
     }
 
-    /** Writes a program. */
+    /** Writes the jar of an application. */
     Path program(int classes, int annotated) throws IOException {
         Path file = directory.resolve("program-" + classes + "-" + annotated + ".jar");
         byte[] template = bytes(Service.class);
         try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file))) {
             put(jar, StartupApplication.class);
             for (int i = 0; i < classes; i++) {
-                // Those with the annotation are spread evenly over all.
+                // The annotated classes are spread evenly.
                 boolean chosen = (long) i * annotated / classes != (long) (i + 1) * annotated / classes;
                 // Of ten classes, nine extend the first.
                 int parent = i - i % FAMILY;
@@ -61,7 +61,7 @@ final class StartupJars {
     }
 
     private static byte[] service(byte[] template, String name, @Nullable String parent, boolean annotated) {
-        // A writer without a reader: constants that nobody uses would be copied, too, our name among them.
+        // The writer gets no reader, since it would then copy unused constants, including Reknit's name.
         ClassWriter writer = new ClassWriter(0);
         ClassVisitor visitor = annotated ? new Annotating(writer) : writer;
         visitor = parent == null ? visitor : new Extending(visitor, parent);
@@ -135,7 +135,7 @@ final class StartupJars {
         }
     }
 
-    /** What any program needs that uses the annotations. */
+    /** Returns the class path that any application with Reknit's annotations needs. */
     static String libraries() {
         return Stream.of(Retry.class, Gate.class, LoggerFactory.class, Caffeine.class)
                 .map(each -> location(each).toString())
@@ -159,7 +159,7 @@ final class StartupJars {
         return file;
     }
 
-    /** Writes what AspectJ's agent looks for on the class path. */
+    /** Writes the aspect and the configuration that AspectJ's agent loads from the class path. */
     Path aspect() throws IOException {
         Path file = directory.resolve("aspect.jar");
         try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file))) {

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers what it replaces, and puts that back. */
+/** A hand-written rollback: records the replaced entries, and restores them on failure. */
 final class ByHandBook implements Book {
     private final Map<Long, Order> orders = new HashMap<>();
 
@@ -24,7 +24,7 @@ final class ByHandBook implements Book {
         try {
             change(ids, amount, true);
         } catch (Rejected expected) {
-            // Everything is as before.
+            // The changes have been rolled back.
         }
     }
 

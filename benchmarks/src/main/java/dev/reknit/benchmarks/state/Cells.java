@@ -1,11 +1,11 @@
 package dev.reknit.benchmarks.state;
 
-/** Fields and an array to be written to. */
+/** Fields and an array for the benchmarks to write to. */
 public interface Cells {
-    /** How many objects and elements there are; few, so that all stay in the cache of the first level, woven or not. */
+    /** The number of objects and elements. It is small, so that all fit in the L1 cache, woven or not. */
     int COUNT = 250;
 
-    /** Makes them; woven or not. */
+    /** Creates the woven or the plain implementation. */
     static Cells of(String by) {
         return by.equals("Reknit") ? new ReknitCells() : new PlainCells();
     }
@@ -25,6 +25,6 @@ public interface Cells {
     /** In a scope of its own, writes one field {@link #COUNT} times. */
     void setAgainInScope(long value);
 
-    /** What was written last to the one field. */
+    /** Returns the last value written to the single field. */
     long value();
 }

@@ -11,12 +11,12 @@ import java.util.HashMap;
 import java.util.function.Supplier;
 import org.objenesis.strategy.StdInstantiatorStrategy;
 
-/** Makes a deep copy of an object, each library as its documentation has it. */
+/** Makes a deep copy of an object, with each library used as its documentation recommends. */
 interface Copier {
-    /** Copies an object. What is not needed unless the copy is, is left to the supplier. */
+    /** Copies an object. Work that is needed only when the copy is used is deferred to the supplier. */
     <T extends Serializable> Supplier<T> copy(T original);
 
-    /** The copier of one library. */
+    /** Returns the copier of a library. */
     static Copier of(String by) {
         return switch (by) {
             case "Kryo" -> new Kryo();

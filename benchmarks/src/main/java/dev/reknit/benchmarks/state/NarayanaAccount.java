@@ -39,17 +39,17 @@ final class NarayanaAccount implements Account {
         return balance;
     }
 
-    /** What the library makes a proxy of. */
+    /** The interface that Narayana proxies. */
     @Transactional
     public interface Balance {
-        /** Sets it. */
+        /** Sets the balance. */
         void set(long balance);
 
-        /** What was set. */
+        /** Returns the balance. */
         long get();
     }
 
-    /** What is behind the proxy. */
+    /** The implementation behind the proxy. */
     public static final class LockedBalance implements Balance {
         private String owner = "somebody";
         private long balance;

@@ -9,8 +9,8 @@ import org.jboss.stm.annotations.Transactional;
 import org.jboss.stm.annotations.WriteLock;
 
 /**
- * Each order is a transactional object, which locks itself and saves its state when it is first changed. The map is
- * no such object, for then it would be saved whole; so orders are changed instead of replaced.
+ * Each order is a transactional object, which locks itself and saves its state when it is first changed. The map is not
+ * transactional, because it would be saved whole; orders are therefore changed instead of replaced.
  */
 final class NarayanaBook implements Book {
     private final Map<Long, TransactionalOrder> orders = new HashMap<>();
@@ -58,17 +58,17 @@ final class NarayanaBook implements Book {
         return text;
     }
 
-    /** What the library makes a proxy of. */
+    /** The interface that Narayana proxies. */
     @Transactional
     public interface TransactionalOrder {
         /** Sets the amount. */
         void setAmount(long amount);
 
-        /** All of it. */
+        /** Returns the id and the amount. */
         String text();
     }
 
-    /** What is behind the proxy. */
+    /** The implementation behind the proxy. */
     public static final class LockedOrder implements TransactionalOrder {
         private final long id;
         private long amount;

@@ -1,6 +1,6 @@
 package dev.reknit.benchmarks.state;
 
-/** What a call fails with. Made once and without a stack trace, which would cost more than all else. */
+/** The exception of a failing call. It is preallocated without a stack trace, which would dominate the measurement. */
 final class Rejected extends RuntimeException {
     private static final long serialVersionUID = 1;
 

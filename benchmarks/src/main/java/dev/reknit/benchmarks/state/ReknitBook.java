@@ -4,7 +4,7 @@ import dev.reknit.Checkpointed;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The annotation, and otherwise {@link PlainBook}. */
+/** Like {@link PlainBook}, with {@code @Checkpointed}. */
 final class ReknitBook implements Book {
     private final Map<Long, Order> orders = new HashMap<>();
 
@@ -27,7 +27,7 @@ final class ReknitBook implements Book {
         try {
             putAndFail(ids, amount);
         } catch (Rejected expected) {
-            // Everything is as before.
+            // The changes have been rolled back.
         }
     }
 
@@ -44,7 +44,7 @@ final class ReknitBook implements Book {
         return String.valueOf(orders.get(id));
     }
 
-    /** The same as the other contenders' class, which would be woven if it were used here. */
+    /** A copy of the other contenders' class, which would be woven if it were used here. */
     private static final class Order {
         private final long id;
         private long amount;

@@ -5,11 +5,11 @@ import com.arjuna.ats.arjuna.common.arjPropertyManager;
 import com.arjuna.ats.internal.arjuna.objectstore.VolatileStore;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 
-/** How Narayana is set up. */
+/** Configures Narayana. */
 final class Transactions {
     private Transactions() {}
 
-    /** Nothing is written to disk, and nobody is told over the network how transactions stand. */
+    /** Disables the object store on disk, and the network service for the status of transactions. */
     static void inMemory() {
         arjPropertyManager.getCoordinatorEnvironmentBean().setTransactionStatusManagerEnable(false);
         arjPropertyManager.getObjectStoreEnvironmentBean().setObjectStoreType(VolatileStore.class.getName());

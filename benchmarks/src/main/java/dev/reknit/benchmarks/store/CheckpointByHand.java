@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * What a checkpoint of changes asks of the disk, and nothing else: the calls before it are synced in the log, then a file and its name, then its entry in
- * the log. The rest of the time that a checkpoint takes is ours.
+ * The disk operations of an incremental checkpoint, and nothing else: an fsync of the earlier calls in the journal, of
+ * a file and its name, and of its journal entry. The remaining time of a checkpoint is Reknit's overhead.
  */
 final class CheckpointByHand implements AutoCloseable {
     private static final int ENTRY_BYTES = 56;
@@ -22,7 +22,7 @@ final class CheckpointByHand implements AutoCloseable {
                 folder.resolve("log"), StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
     }
 
-    /** Writes so many bytes of calls, and a checkpoint of so many; gives the nanoseconds that it took. */
+    /** Writes calls and a checkpoint of the given sizes in bytes, and returns the elapsed nanoseconds. */
     long write(int calls, int checkpoint) throws IOException {
         byte[] contents = new byte[checkpoint];
         long begin = System.nanoTime();

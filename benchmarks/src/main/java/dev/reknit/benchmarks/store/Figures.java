@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a benchmark without JMH has measured, written as JMH would: by its name, the nanoseconds of each time. */
+/** The results of a benchmark that does not use JMH, written in JMH's format: the nanoseconds of each run, by name. */
 final class Figures {
     private final String benchmark;
     private final int entries;

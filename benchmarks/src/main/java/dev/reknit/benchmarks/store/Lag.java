@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 
-/** A thread that appends to our log as fast as it goes without waiting for the disk; and how far behind it the disk is. */
+/** Appends to the journal as fast as possible without waiting, and measures how far the disk lags behind. */
 public final class Lag implements AutoCloseable {
     private static final int TYPE = 1;
 
-    /** How often the safe position is looked at, so that this takes no core from those who work. */
+    /** The interval for polling the durable position, which leaves the cores to the working threads. */
     private static final long LOOK_NANOS = 50_000;
 
     private final DiskFolder folder;
@@ -22,7 +22,7 @@ public final class Lag implements AutoCloseable {
     private long last;
     private volatile boolean closed;
 
-    /** Begins to append the record to a log in the folder. */
+    /** Starts to append the record repeatedly to a journal in the folder. */
     public Lag(Path path, byte[] record) {
         folder = DiskFolder.open(path);
         log = Log.open(folder, LogSettings.DEFAULTS);
@@ -37,8 +37,9 @@ public final class Lag implements AutoCloseable {
     }
 
     /**
-     * Returns when the record is safe, without anybody's hurrying, that is the newest now; its position. Each time it is another one, so that
-     * a writer that waits for room is not taken for one whose records are safe at once. For one thread.
+     * Waits until the newest record is durable, without requesting an early fsync, and returns its position. Each call
+     * waits for a different record, so that a writer blocked on a full batch does not appear to have no lag. Not
+     * thread-safe.
      */
     public long awaitNewest() {
         long position = newest;

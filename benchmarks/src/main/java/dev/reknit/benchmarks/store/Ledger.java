@@ -2,7 +2,7 @@ package dev.reknit.benchmarks.store;
 
 import java.nio.file.Path;
 
-/** Two accounts on the disk. What a call has changed is synced when it returns. */
+/** Two durable accounts. The changes of a call are fsynced when it returns. */
 public interface Ledger extends AutoCloseable {
     /** Changes one account. */
     void deposit(long cents);
@@ -13,7 +13,7 @@ public interface Ledger extends AutoCloseable {
     @Override
     void close();
 
-    /** Opens an empty one. */
+    /** Opens an empty ledger. */
     static Ledger open(String by, Path folder) {
         return switch (by) {
             case "Reknit" -> new ReknitLedger(folder);

@@ -4,11 +4,11 @@ import com.esotericsoftware.kryo.util.DefaultInstantiatorStrategy;
 import java.util.HashMap;
 import org.objenesis.strategy.StdInstantiatorStrategy;
 
-/** Libraries that make bytes of objects, told of the classes, and as their documentation has them. */
+/** Serialization libraries, with the classes registered as their documentation recommends. */
 final class Libraries {
     private Libraries() {}
 
-    /** Without references, as is quicker where no object is met twice. */
+    /** Returns Kryo without reference tracking, which is faster if no object is shared. */
     static com.esotericsoftware.kryo.Kryo kryo() {
         com.esotericsoftware.kryo.Kryo kryo = new com.esotericsoftware.kryo.Kryo();
         kryo.setInstantiatorStrategy(new DefaultInstantiatorStrategy(new StdInstantiatorStrategy()));
@@ -18,7 +18,10 @@ final class Libraries {
         return kryo;
     }
 
-    /** Likewise; it may make as many objects as there is room for, since a limit of its own ends maps of ten million. */
+    /**
+     * Returns Fory without reference tracking. Its memory limit is raised, since the default rejects maps of ten
+     * million entries.
+     */
     static org.apache.fory.Fory fory() {
         org.apache.fory.Fory fory = org.apache.fory.Fory.builder()
                 .requireClassRegistration(true)

@@ -12,12 +12,12 @@ import org.jboss.stm.Container;
 import org.jboss.stm.annotations.Transactional;
 import org.jboss.stm.annotations.WriteLock;
 
-/** Two persistent objects of its software transactional memory. Its object store syncs by default. */
+/** Two persistent objects in Narayana's software transactional memory. Its object store fsyncs by default. */
 final class NarayanaLedger implements Ledger {
     private final Balance one;
     private final Balance other;
 
-    /** The library asks once in a process where its files are. */
+    /** Narayana reads its folder only once in a process. */
     private static final Path FOLDER = Path.of("target", "store", "narayana").toAbsolutePath();
 
     NarayanaLedger() {
@@ -25,7 +25,7 @@ final class NarayanaLedger implements Ledger {
         onDisk(arjPropertyManager.getObjectStoreEnvironmentBean());
         onDisk(BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, "communicationStore"));
         onDisk(BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, "stateStore"));
-        StoreManager.shutdown(); // Other benchmarks of this process may have had it keep everything in memory.
+        StoreManager.shutdown(); // Other benchmarks in this process may have configured an in-memory store.
         Container<Balance> accounts = new Container<>("accounts", Container.TYPE.PERSISTENT, Container.MODEL.EXCLUSIVE);
         one = accounts.create(new SavedBalance());
         other = accounts.create(new SavedBalance());
@@ -36,14 +36,14 @@ final class NarayanaLedger implements Ledger {
         store.setObjectStoreDir(FOLDER.toString());
     }
 
-    /** What the library makes a proxy of. */
+    /** The interface that Narayana proxies. */
     @Transactional
     public interface Balance {
-        /** Adds to it. */
+        /** Adds to the balance. */
         void add(long cents);
     }
 
-    /** What is behind the proxy. */
+    /** The implementation behind the proxy. */
     public static final class SavedBalance implements Balance {
         private long cents;
 

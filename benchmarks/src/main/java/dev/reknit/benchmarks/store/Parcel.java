@@ -12,7 +12,9 @@ import java.util.HashMap;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A value of the map that is kept; what a small object has. Saveable as if it were woven. */
+/**
+ * A typical small object, as the value of the stored map. It implements by hand the members that the weaver would add.
+ */
 public final class Parcel implements Tracked, Marked, Saveable, Serializable {
     static final String reknit$state = """
             dev.reknit.benchmarks.store.Parcel
@@ -92,7 +94,7 @@ public final class Parcel implements Tracked, Marked, Saveable, Serializable {
         from.refill(receiver);
     }
 
-    /** A map of parcels by their numbers, which are 0, 1, 2 and so on. */
+    /** Returns a map of parcels with the keys 0, 1, 2 and so on. */
     public static HashMap<Long, Parcel> map(int entries) {
         HashMap<Long, Parcel> parcels = new HashMap<>();
         for (long id = 0; id < entries; id++) {
@@ -101,7 +103,7 @@ public final class Parcel implements Tracked, Marked, Saveable, Serializable {
         return parcels;
     }
 
-    /** Something of all fields, to tell whether it was read as it was written. */
+    /** Returns a hash of all fields, to verify that the parcel was read back correctly. */
     public long hash() {
         return (id * 31 + receiver.hashCode()) * 31 + grams * 31 + state;
     }

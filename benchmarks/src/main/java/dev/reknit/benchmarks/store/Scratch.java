@@ -8,7 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Folders on the disk that the project is on; what is in memory, as temporary folders often are, forces nothing. */
+/**
+ * Scratch folders on the project's disk. The system's temporary folder is often in memory, where fsync does nothing.
+ */
 public final class Scratch {
     private static final Path ROOT = Path.of("target", "store");
 
@@ -34,7 +36,7 @@ public final class Scratch {
         }
     }
 
-    /** Has the system forget what it keeps of the files in memory, where {@code dd} can do that. */
+    /** Evicts the files from the page cache, if {@code dd} supports that. */
     public static void chill(Path folder) throws IOException {
         for (Path each : contents(folder)) {
             if (Files.isRegularFile(each)) {

@@ -12,7 +12,7 @@ final class SqlLedger implements Ledger {
     private final Connection connection;
     private final PreparedStatement add;
 
-    /** Syncs what was committed; empty if the commit does. */
+    /** The statement that fsyncs after a commit; empty if the commit does that itself. */
     private final String sync;
 
     private final Statement syncing;
@@ -43,7 +43,7 @@ final class SqlLedger implements Ledger {
                 "PRAGMA synchronous = FULL");
     }
 
-    /** H2 does not sync when it commits, so that follows. */
+    /** H2 does not fsync on commit, so a statement does that afterwards. */
     static SqlLedger ofH2(Path folder) {
         return new SqlLedger("jdbc:h2:" + folder.resolve("ledger").toAbsolutePath(), "CHECKPOINT SYNC");
     }

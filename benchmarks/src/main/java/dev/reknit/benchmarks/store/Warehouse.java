@@ -7,7 +7,7 @@ import dev.reknit.Key;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A durable object whose state is a map. Nothing but what is asked for, and the end of the program, has a checkpoint of it written. */
+/** A durable object whose state is a map. It is checkpointed only on request and at shutdown. */
 @Checkpointed(name = "warehouse", store = Warehouse.STORE, keep = 1)
 final class Warehouse {
     static final String STORE = "benchmark";
@@ -25,20 +25,20 @@ final class Warehouse {
         this.place = place;
     }
 
-    /** Puts so many, under 0, 1, 2 and so on. Not journaled. */
+    /** Adds entries with the keys 0, 1, 2 and so on. Not journaled. */
     void fill(int entries) {
         for (long id = 0; id < entries; id++) {
             crates.put(id, new Crate(id, "receiver " + id % RECEIVERS, id * 31 % HEAVIEST, (int) (id % STATES)));
         }
     }
 
-    /** Puts one. The call is journaled, and nobody waits for the disk. */
+    /** Adds one entry. The call is journaled, and does not wait for the disk. */
     @Journaled(durability = Durability.ASYNC)
     void put(long id, String receiver, long grams, int state) {
         crates.put(id, new Crate(id, receiver, grams, state));
     }
 
-    /** The same, and returns when it and all before it are safe. */
+    /** Adds one entry, and returns when it and all earlier calls are durable. */
     @Journaled
     void putLast(long id, String receiver, long grams, int state) {
         crates.put(id, new Crate(id, receiver, grams, state));
@@ -48,7 +48,7 @@ final class Warehouse {
         return crates.size();
     }
 
-    /** Something of all that is in it. */
+    /** Returns a hash of the whole state. */
     long hash() {
         return crates.values().stream().mapToLong(Crate::hash).sum() + place.hashCode();
     }

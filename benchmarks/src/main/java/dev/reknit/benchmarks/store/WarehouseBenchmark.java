@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * Checkpoints and recovery of a durable object, the whole way that an application goes. How long calls had to wait is what the runtime
- * says of it, so this is no benchmark of JMH, but its results are written as if it were one.
+ * Measures checkpoints and recovery of a durable object end to end. The pauses of calls come from the runtime's own
+ * events, so this is not a JMH benchmark, but it writes its results in JMH's format.
  */
 public final class WarehouseBenchmark {
     private static final int CHANGES = 1_000;
@@ -21,10 +21,10 @@ public final class WarehouseBenchmark {
     private static final int WARM_UP = 8;
     private static final int INCREMENTS = 20;
 
-    /** In the log. */
+    /** The size of one call in the journal. */
     private static final int CALL_BYTES = 112;
 
-    /** With so many increments there is one that is merged with those before and the full one; but not sooner. */
+    /** The number of increments that triggers exactly one merge into the full checkpoint. */
     private static final int UNTIL_MERGED = 34;
 
     private static final int REPLAYS = 3;
@@ -45,7 +45,10 @@ public final class WarehouseBenchmark {
         warehouse = new Warehouse("none");
     }
 
-    /** Takes the JSON file to write and the number of entries, which is also that of calls to be made again. */
+    /**
+     * Runs the benchmark. The arguments are the JSON file to write and the number of entries, which is also the number
+     * of calls to recover.
+     */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         int entries = Integer.parseInt(arguments[1]);
         Figures figures = new Figures("StoreObjectBenchmark", entries);
@@ -64,7 +67,7 @@ public final class WarehouseBenchmark {
         figures.write(Path.of(arguments[0]));
     }
 
-    /** The option of a JVM that says where the store is. */
+    /** Returns the JVM option that sets the store's folder. */
     static String folder(Path folder) {
         return "-Dreknit.store." + Warehouse.STORE + ".folder=" + folder.toAbsolutePath();
     }
@@ -109,7 +112,7 @@ public final class WarehouseBenchmark {
         figures.add("merged", longest);
     }
 
-    /** The mean of many, in which the log is forced all the time. */
+    /** Returns the mean time of many calls, during which the journal is fsynced continuously. */
     private long call() {
         int calls = Math.max(CHANGES, entries / 5);
         long begin = System.nanoTime();
@@ -138,7 +141,7 @@ public final class WarehouseBenchmark {
         return System.nanoTime() - begin;
     }
 
-    /** Again and again, each time in a store that is opened for it. */
+    /** Measures recovery several times, each time from a newly opened store. */
     private void recover() {
         long hash = warehouse.hash();
         for (int i = 0; i < FULL; i++) {

@@ -3,25 +3,25 @@ package com.acme.heirs;
 import dev.reknit.Retry;
 import java.util.function.IntSupplier;
 
-/** Bears the annotation that the others inherit. */
+/** Declares the annotation that the subclasses inherit. */
 @Retry(maxRetries = 1, jitter = 0)
 public abstract class Base {
-    /** Makes an attempt, and gives its number. */
+    /** Runs an attempt, and returns its number. */
     protected final IntSupplier script;
 
     protected Base(IntSupplier script) {
         this.script = script;
     }
 
-    /** Has no body here. */
+    /** An abstract method. */
     public abstract String work();
 
-    /** Has a body here. */
+    /** A concrete method. */
     public String call() {
         return "base " + script.getAsInt();
     }
 
-    /** For subclasses. */
+    /** A protected method. */
     protected String inner() {
         return "inner base " + script.getAsInt();
     }

@@ -7,7 +7,7 @@ import java.util.function.IntSupplier;
 public final class Heirs {
     private Heirs() {}
 
-    /** Of a class without a name. */
+    /** Returns an instance of an anonymous subclass. */
     public static Base anonymous(IntSupplier script) {
         return new Base(script) {
             @Override
@@ -17,7 +17,7 @@ public final class Heirs {
         };
     }
 
-    /** Implements what is abstract, and overrides nothing else. */
+    /** Implements the abstract method, and overrides nothing else. */
     public static class Near extends Base {
         public Near(IntSupplier script) {
             super(script);
@@ -41,7 +41,7 @@ public final class Heirs {
         }
     }
 
-    /** Two levels below the annotation; calls what it overrides. */
+    /** Two levels below the annotation; calls the methods that it overrides. */
     public static class Deep extends Near {
         public Deep(IntSupplier script) {
             super(script);
@@ -58,7 +58,7 @@ public final class Heirs {
         }
     }
 
-    /** What a container makes: passes calls on. */
+    /** A subclass such as a container generates, which delegates its calls. */
     @SuppressWarnings("TypeName") // as containers name theirs
     public static class Near$$Proxy extends Near {
         public Near$$Proxy(IntSupplier script) {
@@ -71,7 +71,7 @@ public final class Heirs {
         }
     }
 
-    /** Bears an annotation of its own, and on one method another. */
+    /** Has its own class annotation, and a different one on one method. */
     @Retry(maxRetries = 2, jitter = 0)
     public static class Replacing extends Near {
         public Replacing(IntSupplier script) {
@@ -90,7 +90,7 @@ public final class Heirs {
         }
     }
 
-    /** Inherits from the one that replaces. */
+    /** Inherits from the class that replaces the annotation. */
     public static class OfReplacing extends Replacing {
         public OfReplacing(IntSupplier script) {
             super(script);

@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Another way to the same result, in each place of methods. */
+/** {@code @Redundant(alternates)} on each kind of method. */
 public final class Alternates {
     private Alternates() {}
 
@@ -149,7 +149,7 @@ public final class Alternates {
         }
     }
 
-    /** Abstract, but its methods say what is to be. */
+    /** Declares the policy on abstract methods. */
     public abstract static class Bodiless implements Cell {
         @Redundant(alternates = "other")
         @Override
@@ -181,7 +181,7 @@ public final class Alternates {
         }
     }
 
-    /** Its methods say what is to be. */
+    /** Declares the policy on interface methods. */
     public interface Contract {
         @Redundant(alternates = "other")
         String call(Callable<String> body) throws Exception;
@@ -211,7 +211,7 @@ public final class Alternates {
         }
     }
 
-    /** Its methods say what is to be, of whatever type. */
+    /** Declares the policy on the methods of a generic interface. */
     public interface GenericContract<P, L> {
         @Redundant(alternates = "other")
         String call(P body) throws Exception;

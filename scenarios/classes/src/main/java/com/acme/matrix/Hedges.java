@@ -6,7 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 
-/** A second attempt in each place: alone, since it changes what the other policies see. */
+/** {@code @Hedge} in each position. It is tested alone, since it changes what the other policies see. */
 public final class Hedges {
     private Hedges() {}
 
@@ -109,7 +109,7 @@ public final class Hedges {
         }
     }
 
-    /** Abstract, but its methods say what is to be. */
+    /** Declares the policy on abstract methods. */
     public abstract static class Bodiless implements Cell {
         @Hedge(delay = 20)
         @Override
@@ -133,7 +133,7 @@ public final class Hedges {
         }
     }
 
-    /** Its methods say what is to be. */
+    /** Declares the policy on interface methods. */
     public interface Contract {
         @Hedge(delay = 20)
         String call(Callable<String> body) throws Exception;
@@ -155,7 +155,7 @@ public final class Hedges {
         }
     }
 
-    /** Its methods say what is to be, of whatever type. */
+    /** Declares the policy on the methods of a generic interface. */
     public interface GenericContract<P, L> {
         @Hedge(delay = 20)
         String call(P body) throws Exception;
@@ -192,7 +192,7 @@ public final class Hedges {
         }
     }
 
-    /** On a superclass, without a word of its own. */
+    /** On a superclass only. */
     public static class Inherited extends OnClass {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -205,7 +205,7 @@ public final class Hedges {
         }
     }
 
-    /** On a superclass, of a class without a name. */
+    /** On the superclass of an anonymous class. */
     public static Cell anonymous() {
         return new OnClass() {
             @Override
@@ -233,7 +233,7 @@ public final class Hedges {
         }
     }
 
-    /** Says of what implements it what is to be. */
+    /** Declares the policy for its implementations. */
     @Hedge(delay = 20)
     public interface Api {}
 
@@ -280,7 +280,7 @@ public final class Hedges {
     /** On an enum, for the body of its constant. */
     @Hedge(delay = 20)
     public enum Constant implements Cell {
-        /** The one. */
+        /** The only constant. */
         ONE {
             @Override
             public String call(Callable<String> body) throws Exception {
@@ -311,12 +311,12 @@ public final class Hedges {
     /** Implements nothing. */
     public static final class OfWithBodies implements WithBodies {}
 
-    /** An annotation of the team's own. */
+    /** A custom annotation that carries the policy. */
     @Hedge(delay = 20)
     @Retention(RetentionPolicy.RUNTIME)
     public @interface SlowCall {}
 
-    /** Carries what carries it. */
+    /** Carries the policy through another custom annotation. */
     @SlowCall
     @Retention(RetentionPolicy.RUNTIME)
     public @interface PartnerCall {}

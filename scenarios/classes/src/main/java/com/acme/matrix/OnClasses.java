@@ -33,7 +33,7 @@ public final class OnClasses {
         }
     }
 
-    /** Has no method of its own. */
+    /** Has the annotations, but declares no method. */
     @Fallback(value = Instead.class, applyOn = Trouble.Hopeless.class)
     @Retry(maxRetries = 1, jitter = 0, retryOn = Trouble.Passing.class)
     @CircuitBreaker(requestVolumeThreshold = 2, failOn = Trouble.Lasting.class)
@@ -55,7 +55,7 @@ public final class OnClasses {
         }
     }
 
-    /** On a superclass, of a class without a name. */
+    /** On the superclass of an anonymous class. */
     public static Cell anonymous() {
         return new Base() {
             @Override
@@ -83,7 +83,7 @@ public final class OnClasses {
         }
     }
 
-    /** Says of what implements it what is to be. */
+    /** Declares the policies for its implementations. */
     @Fallback(value = Instead.class, applyOn = Trouble.Hopeless.class)
     @Retry(maxRetries = 1, jitter = 0, retryOn = Trouble.Passing.class)
     @CircuitBreaker(requestVolumeThreshold = 2, failOn = Trouble.Lasting.class)
@@ -105,7 +105,7 @@ public final class OnClasses {
         }
     }
 
-    /** Says nothing itself. */
+    /** Inherits the policies, and declares none. */
     public interface NearerApi extends Api {}
 
     /** On an interface, of a record. */
@@ -148,7 +148,7 @@ public final class OnClasses {
     @Timeout(1000)
     @Bulkhead(value = 2, waitingTaskQueue = 1)
     public enum Constant implements Cell {
-        /** The one. */
+        /** The only constant. */
         ONE {
             @Override
             public String call(Callable<String> body) throws Exception {

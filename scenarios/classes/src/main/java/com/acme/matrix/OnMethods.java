@@ -163,7 +163,7 @@ public final class OnMethods {
         }
     }
 
-    /** Abstract, but its methods say what is to be. */
+    /** Declares the policies on abstract methods. */
     public abstract static class Bodiless implements Cell {
         @Fallback(value = Instead.class, applyOn = Trouble.Hopeless.class)
         @Retry(maxRetries = 1, jitter = 0, retryOn = Trouble.Passing.class)
@@ -197,7 +197,7 @@ public final class OnMethods {
         }
     }
 
-    /** Its methods say what is to be. */
+    /** Declares the policies on interface methods. */
     public interface Contract {
         @Fallback(value = Instead.class, applyOn = Trouble.Hopeless.class)
         @Retry(maxRetries = 1, jitter = 0, retryOn = Trouble.Passing.class)
@@ -229,7 +229,7 @@ public final class OnMethods {
         }
     }
 
-    /** Its methods say what is to be, of whatever type. */
+    /** Declares the policies on the methods of a generic interface. */
     public interface GenericContract<P, L> {
         @Fallback(value = Instead.class, applyOn = Trouble.Hopeless.class)
         @Retry(maxRetries = 1, jitter = 0, retryOn = Trouble.Passing.class)

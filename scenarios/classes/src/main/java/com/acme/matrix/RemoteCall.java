@@ -10,7 +10,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.time.temporal.ChronoUnit;
 
-/** An annotation of the team's own that says what policies calls of others have. */
+/** A custom annotation that carries the policies for remote calls. */
 @Fallback(value = Instead.class, applyOn = Trouble.Hopeless.class)
 @Retry(maxRetries = 1, jitter = 0, retryOn = Trouble.Passing.class)
 @CircuitBreaker(requestVolumeThreshold = 2, failOn = Trouble.Lasting.class)
@@ -19,6 +19,6 @@ import java.time.temporal.ChronoUnit;
 @Bulkhead(value = 2, waitingTaskQueue = 1)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface RemoteCall {
-    /** What is called; for people. */
+    /** A description of the called service. */
     String value() default "";
 }

@@ -1,6 +1,6 @@
 package dev.reknit.scenarios;
 
-/** Says how often something fails before it succeeds, and counts how often it was tried. For one thread. */
+/** Fails a given number of attempts and then succeeds, and counts the attempts. Not thread-safe. */
 public final class Script {
     private final int failures;
     private int attempts;
@@ -9,7 +9,7 @@ public final class Script {
         this.failures = failures;
     }
 
-    /** A script in which so many attempts fail and all others succeed. */
+    /** Returns a script whose first attempts fail, and whose later ones succeed. */
     public static Script failing(int times) {
         return new Script(times);
     }
@@ -33,12 +33,12 @@ public final class Script {
         return attempts;
     }
 
-    /** Counts an attempt, the outcome of which is somebody else's. */
+    /** Counts an attempt whose outcome the caller decides. */
     public void tryOnce() {
         attempts++;
     }
 
-    /** How many attempts were made. */
+    /** Returns the number of attempts so far. */
     public int attempts() {
         return attempts;
     }

@@ -5,12 +5,12 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What kinds of accounts have in common. */
+/** The base class of the kinds of account. */
 public abstract class Account {
-    /** What was done on a day. */
+    /** A booking. */
     record Entry(LocalDate day, BigDecimal amount, Kind kind) {}
 
-    /** What can be done. */
+    /** The kinds of booking. */
     enum Kind {
         DEPOSIT,
         WITHDRAWAL
@@ -37,7 +37,7 @@ public abstract class Account {
         return owner;
     }
 
-    /** Has a limit, and says so after it has booked. */
+    /** Has an overdraft limit, which it checks after booking. */
     static class Current extends Account {
         long limit = 100;
 

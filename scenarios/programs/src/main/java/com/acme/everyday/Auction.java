@@ -5,7 +5,7 @@ import dev.reknit.Journaled;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Orders that others bid for: what it adds is state of its own, and known by the orders themselves. */
+/** An order book with bids. The subclass adds its own state, which is keyed by the order objects. */
 @Checkpointed(every = 3)
 public class Auction extends OrderBook {
     private final Map<Order, Integer> bids = new LinkedHashMap<>();

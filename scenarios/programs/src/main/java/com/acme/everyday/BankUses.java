@@ -3,7 +3,7 @@ package com.acme.everyday;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/** What is done with a bank. */
+/** The operations on a bank. */
 final class BankUses extends Uses<Bank> {
     BankUses(Bank.Place place, Supplier<Catalog> catalog) {
         super(

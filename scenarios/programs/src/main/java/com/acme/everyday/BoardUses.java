@@ -3,7 +3,7 @@ package com.acme.everyday;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What is done with the board. */
+/** The operations on the board. */
 final class BoardUses extends Uses<Board> {
     private final Editor editor = new Editor();
 
@@ -49,7 +49,7 @@ final class BoardUses extends Uses<Board> {
                 });
     }
 
-    /** Where there are tasks, and people. */
+    /** Adds the operations that need existing tasks and people. */
     private void withTasks() {
         journaled("board.finish(board.task(%a));", ifAny((board, a, b) -> board.finish(board.task(a))));
         journaled(

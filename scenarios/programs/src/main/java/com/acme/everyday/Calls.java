@@ -19,7 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/** A call under each policy. Tells what became of them. */
+/** Makes one call under each policy, and returns the outcomes. */
 public final class Calls implements Supplier<List<String>> {
     private final List<IntSupplier> sources = List.of(
             () -> {
@@ -34,7 +34,7 @@ public final class Calls implements Supplier<List<String>> {
     private final List<String> state = new ArrayList<>();
     private int tries;
 
-    /** For whoever loads it. */
+    /** Called by reflection. */
     public Calls() {}
 
     @Override

@@ -12,7 +12,7 @@ public final class Carrier implements Shipping {
     private final Map<String, Depot> inMemory = new HashMap<>();
     private boolean usesStore;
 
-    /** For whoever loads it. */
+    /** Called by reflection. */
     public Carrier() {}
 
     @Override

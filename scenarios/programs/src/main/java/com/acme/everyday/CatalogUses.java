@@ -1,6 +1,6 @@
 package com.acme.everyday;
 
-/** What is done with the catalogue. */
+/** The operations on the catalogue. */
 final class CatalogUses extends Uses<Catalog> {
     CatalogUses() {
         super("Catalog catalog = new Catalog(2024);", () -> new Catalog(2024));

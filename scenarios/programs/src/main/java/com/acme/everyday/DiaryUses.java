@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What is done with the diary. */
+/** The operations on the diary. */
 final class DiaryUses extends Uses<Diary> {
     DiaryUses() {
         super("Diary diary = new Diary();", Diary::new);

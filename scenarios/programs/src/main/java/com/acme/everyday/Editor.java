@@ -2,7 +2,7 @@ package com.acme.everyday;
 
 import dev.reknit.Checkpointed;
 
-/** Changes tasks of others. Is not durable, and what it does is taken back if it fails. */
+/** Changes the tasks of another object. It is not durable, and its changes are rolled back if it fails. */
 public final class Editor {
     private int changes;
 

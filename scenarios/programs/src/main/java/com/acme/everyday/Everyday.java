@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A run of a program that uses all of it. */
+/** One run of the program that uses all classes of this package. */
 public final class Everyday implements Program {
     private static final ExecutorService POOL = Executors.newFixedThreadPool(2, task -> {
         Thread thread = new Thread(task, "pool");
@@ -35,7 +35,7 @@ public final class Everyday implements Program {
             new GarageUses(),
             new OfficeUses(prices));
 
-    /** For whoever loads it. */
+    /** Called by reflection. */
     public Everyday() {
         other.within("main", main::object);
     }
@@ -44,7 +44,7 @@ public final class Everyday implements Program {
         return new OrderUses<>("OrderBook", market, each -> new OrderBook(each, prices));
     }
 
-    /** Banks have the catalogue, and of the order books one works within the other. */
+    /** Banks depend on the catalogue, and one order book is used within calls on the other. */
     @Override
     public List<Integer> needs(int object) {
         return object == 4 || object == 5 ? List.of(0) : object == 2 ? List.of(1) : List.of();

@@ -10,15 +10,15 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 
-/** A board game: a grid, players of several kinds, moves that can be taken back. */
+/** A board game with a grid, several kinds of player, and moves that can be undone. */
 @Checkpointed(every = 4)
 public class Game {
-    /** Who plays. */
+    /** A player. */
     sealed interface Player permits Human, Robot {
         char sign();
     }
 
-    /** One with a name that others may change. */
+    /** A player with a mutable name. */
     static final class Human implements Player {
         StringBuilder name = new StringBuilder();
 
@@ -28,10 +28,10 @@ public class Game {
         }
     }
 
-    /** One that is a value. */
+    /** A player that is a value. */
     record Robot(char sign, long strength) implements Player {}
 
-    /** A move knows the game that it was made in. */
+    /** An inner class, which refers to its game. */
     private final class Move {
         private final int row;
         private final int column;
@@ -83,7 +83,7 @@ public class Game {
         players[players.length - 1] = player;
     }
 
-    /** By chance, as it is seeded. */
+    /** Shuffles with a given seed. */
     @Journaled
     void shuffle(int seed) {
         Collections.shuffle(order, new Random(seed));

@@ -1,6 +1,6 @@
 package com.acme.everyday;
 
-/** What is done with the game. */
+/** The operations on the game. */
 final class GameUses extends Uses<Game> {
     GameUses() {
         super("Game game = new Game();", Game::new);

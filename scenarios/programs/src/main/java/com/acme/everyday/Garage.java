@@ -6,26 +6,29 @@ import dev.reknit.Journaled;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cars with public fields, so that none of them can log its changes. Its methods change first, and look then whether they may. */
+/**
+ * Has cars with public fields, whose writes cannot be tracked. Its methods change the state first, and validate
+ * afterwards.
+ */
 @Checkpointed
 public class Garage {
     private static final int MOST_MILES = 10;
 
-    /** One of them. */
+    /** A car. */
     public static class Car {
         public int miles;
         public final List<Integer> trips = new ArrayList<>();
         public final StringBuilder notes = new StringBuilder();
     }
 
-    /** What is asked for. */
+    /** A requested trip. */
     record Trip(Car car, int miles) {}
 
     private final List<Car> cars = new ArrayList<>();
 
     private int lent;
 
-    /** The same cars, but no part of the state. */
+    /** The same cars, in a field that is not saved. */
     private transient List<Car> index = List.of();
 
     Garage() {}

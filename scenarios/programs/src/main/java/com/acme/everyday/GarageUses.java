@@ -4,7 +4,7 @@ import com.acme.everyday.Garage.Car;
 import com.acme.everyday.Garage.Trip;
 import java.util.List;
 
-/** What is done with the garage. */
+/** The operations on the garage. */
 final class GarageUses extends Uses<Garage> {
     GarageUses() {
         super("Garage garage = new Garage();", Garage::new);

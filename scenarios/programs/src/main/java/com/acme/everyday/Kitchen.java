@@ -15,10 +15,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Dishes whose collections the platform has made, and which callers change before and after they come into the state. */
+/**
+ * Has dishes whose collections were created by the JDK, and which callers change before and after they join the state.
+ */
 @Checkpointed(every = 5)
 public class Kitchen {
-    /** One of them. */
+    /** A dish. */
     static final class Dish {
         private final Set<DayOfWeek> days = EnumSet.noneOf(DayOfWeek.class);
         private final List<String> parts;
@@ -47,7 +49,7 @@ public class Kitchen {
         }
     }
 
-    /** Where goods are, and how often somebody has looked. */
+    /** A record with mutable components. */
     record Pantry(List<String> goods, int[] visits) {}
 
     /** Initialized by the first call that needs it, which may fail. */

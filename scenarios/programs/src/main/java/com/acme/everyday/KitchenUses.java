@@ -4,7 +4,7 @@ import com.acme.everyday.Kitchen.Dish;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What is done with the kitchen. */
+/** The operations on the kitchen. */
 final class KitchenUses extends Uses<Kitchen> {
     @Nullable
     private Dish held;

@@ -3,7 +3,7 @@ package com.acme.everyday;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 
-/** What is done with the meters. */
+/** The operations on the meters. */
 final class MeterUses extends Uses<Meters> {
     MeterUses(ExecutorService pool) {
         super("Meters meters = new Meters(pool);", () -> new Meters(pool));

@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/** Counters that are moved by other threads than the caller's. */
+/** Counters that other threads than the caller's change. */
 @Checkpointed(every = 5)
 public class Meters {
     @Ephemeral
@@ -58,7 +58,7 @@ public class Meters {
         Collections.sort(seen);
     }
 
-    /** What a timer does. */
+    /** Changes a field on another thread, as a timer would. */
     void tick() throws InterruptedException, ExecutionException {
         pool.submit(() -> ticks++).get();
     }

@@ -18,7 +18,7 @@ public final class Moves implements Program {
                 }
             });
 
-    /** For whoever loads it. */
+    /** Called by reflection. */
     public Moves() {}
 
     @Override

@@ -4,12 +4,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What is done with an order book. */
+/** The operations on an order book. */
 final class OrderUses<T extends OrderBook> extends Uses<T> {
     @Nullable
     private Order held;
 
-    /** What is done with one of a class. */
+    /** Creates the operations for one class of order book. */
     OrderUses(String type, String market, Function<String, T> constructor) {
         super(
                 type + " " + market + " = new " + type + "(\"" + market + "\", prices);",
@@ -64,7 +64,7 @@ final class OrderUses<T extends OrderBook> extends Uses<T> {
         });
     }
 
-    /** What is done within calls on another one, which is not changed by them. */
+    /** Adds operations that run within calls on another order book, and leave that one unchanged. */
     void within(String name, Supplier<OrderBook> other) {
         other(name + ".run(() -> held.resize(%b));", (book, a, b) -> {
             Order order = held;
@@ -74,7 +74,7 @@ final class OrderUses<T extends OrderBook> extends Uses<T> {
         });
     }
 
-    /** What is done with auctions only. */
+    /** Returns the operations on an auction, including its own. */
     static OrderUses<Auction> ofAuction(Prices prices) {
         OrderUses<Auction> uses = new OrderUses<>("Auction", "auction", market -> new Auction(market, prices));
         uses.journaled(

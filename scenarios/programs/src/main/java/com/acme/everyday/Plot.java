@@ -8,7 +8,7 @@ import java.util.List;
 /** Many rows, each with an array that others write to. */
 @Checkpointed
 public class Plot {
-    /** One of them. */
+    /** A row. */
     static final class Row {
         final int[] cells = new int[3];
     }
@@ -25,7 +25,7 @@ public class Plot {
         }
     }
 
-    /** Safe is with it what was done before. */
+    /** Makes all earlier changes durable. */
     @Journaled
     void save() {
         saves++;

@@ -1,6 +1,6 @@
 package com.acme.everyday;
 
-/** What is done with a plot. */
+/** The operations on a plot. */
 final class PlotUses extends Uses<Plot> {
     PlotUses() {
         super("Plot plot = new Plot();", Plot::new);

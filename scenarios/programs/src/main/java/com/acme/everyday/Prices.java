@@ -2,7 +2,7 @@ package com.acme.everyday;
 
 import java.math.BigDecimal;
 
-/** Knows what things cost: a service, made by whoever starts the program. */
+/** A price service, which is created at start-up and is not part of any state. */
 public final class Prices {
     private boolean closed;
 

@@ -1,6 +1,6 @@
 package com.acme.everyday;
 
-/** The program's own way to say no. */
+/** The application's own exception for a rejected request. */
 public final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1;
 

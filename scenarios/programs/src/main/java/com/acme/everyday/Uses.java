@@ -8,14 +8,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a program does with one of its objects: code, and beside it the same as text.
+ * The operations on one object of a program, each as code and as equivalent source text.
  *
- * @param <T> its class
+ * @param <T> the object's class
  */
 class Uses<T> {
     private static final List<String> WORDS = List.of("nut", "bolt", "gear", "wheel", "h\u00e4mmer \u2692");
 
-    /** A use of the object, with two numbers. */
+    /** An operation on the object, with two numeric arguments. */
     @FunctionalInterface
     interface Action<T> {
         void on(T object, int a, int b) throws Exception;
@@ -34,19 +34,19 @@ class Uses<T> {
         this.constructor = constructor;
     }
 
-    /** Something that is safe when it returns. */
+    /** Adds an operation that is durable when it returns. */
     final void journaled(String text, Action<? super T> action) {
         uses.add(new Use(text, true));
         actions.add(action);
     }
 
-    /** Something that is safe with the next checkpoint or journaled call. */
+    /** Adds an operation that is durable with the next checkpoint or journaled call. */
     final void other(String text, Action<? super T> action) {
         uses.add(new Use(text, false));
         actions.add(action);
     }
 
-    /** Leaves it out while the object has nothing to do it with. */
+    /** Returns an action that is skipped while the object is empty. */
     static <T> Action<T> unless(Predicate<T> isEmpty, Action<T> action) {
         return (object, a, b) -> {
             if (!isEmpty.test(object)) {
@@ -76,10 +76,10 @@ class Uses<T> {
         return there;
     }
 
-    /** A run is over: variables are gone. */
+    /** Clears the program's variables at the end of a run. */
     void forget() {}
 
-    /** The next one who asks gets another object. */
+    /** Drops the object, so that the next use constructs a new one. */
     final void renew() {
         object = null;
         forget();

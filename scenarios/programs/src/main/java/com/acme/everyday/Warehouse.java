@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /** Items in halls and rows, which are grouped, moved and found again in several ways. */
 @Checkpointed(every = 2, keep = 1)
 public class Warehouse {
-    /** Something that is equal to others of its name. */
+    /** An item, which is equal to others with the same name. */
     static final class Item {
         private final String name;
         private Optional<String> place = Optional.empty();
@@ -58,7 +58,7 @@ public class Warehouse {
         queue.addFirst(item);
     }
 
-    /** All of it, grouped anew, in collections that the library chose. */
+    /** Regroups all items into collections that the JDK's collectors create. */
     @Journaled
     void regroup() {
         halls = halls.values().stream()

@@ -2,7 +2,7 @@ package com.acme.everyday;
 
 import com.acme.everyday.Warehouse.Item;
 
-/** What is done with the warehouse. */
+/** The operations on the warehouse. */
 final class WarehouseUses extends Uses<Warehouse> {
     WarehouseUses() {
         super("Warehouse house = new Warehouse();", Warehouse::new);

@@ -3,53 +3,54 @@ package dev.reknit.programs;
 import java.util.List;
 
 /**
- * The durable objects of one run of a program, and the steps that can be made with them. It is loaded twice: woven, and plain. Objects and uses go by
- * their numbers, which are the same in both.
+ * The durable objects of one run of a test program, and the operations on them. It is loaded twice: woven, and as a
+ * plain twin that serves as the oracle. Objects and operations are identified by numbers, which are the same in both.
  */
 public interface Program {
-    /** How many objects there may be. */
+    /** Returns the maximum number of objects. */
     int objects();
 
-    /** The other objects without which there is none of this one. */
+    /** Returns the other objects that an object depends on. */
     List<Integer> needs(int object);
 
-    /** How the object is made, as Java. */
+    /** Returns the Java source that constructs an object. */
     String made(int object);
 
-    /** The uses of the object. */
+    /** Returns the operations on an object. */
     List<Use> uses(int object);
 
-    /** The object itself, which is constructed when it is first asked for. */
+    /** Returns an object, and constructs it on first use. */
     Object object(int object);
 
-    /** Makes a step; what it throws is thrown. */
+    /** Executes a step, and propagates its exception. */
     void play(Step step) throws Throwable;
 
-    /** A run is over, and the next one begins: what its variables held is gone, the objects stay. For the twin that is never restarted. */
+    /** Clears the variables between two runs, and keeps the objects. Used for the twin, which is never restarted. */
     void forget();
 
-    /** Whether the object can be given up, and another made in its place. */
+    /** Returns whether an object can be released and constructed again. */
     default boolean isRenewable(int object) {
         return false;
     }
 
-    /** The object is constructed anew when it is next asked for; what variables held of it is gone. */
+    /** Drops an object and the variables that refer into it. It is constructed again on its next use. */
     default void renew(int object) {}
 
-    /** Only what variables held of it is gone. For the twin. */
+    /** Clears only the variables that refer into an object. Used for the twin. */
     default void forget(int object) {}
 
-    /** From now on, services that the objects use throw. */
+    /** Makes the services that the objects use throw from now on. */
     default void servicesAreDown() {}
 
-    /** Whether what a step threw is the program's own refusal. */
+    /** Returns whether an exception is the program's own rejection of a step. */
     boolean isRefusal(Throwable thrown);
 
     /**
-     * What can be done with an object.
+     * An operation on an object.
      *
-     * @param text as Java, with {@code %a} and {@code %b} for the numbers of the step, {@code %s} and {@code %t} for the words that they choose
-     * @param isJournaled whether it is safe when it returns
+     * @param text its Java source, with {@code %a} and {@code %b} for the numbers of the step, and {@code %s} and
+     *     {@code %t} for the words that they select
+     * @param isJournaled whether it is durable when it returns
      */
     record Use(String text, boolean isJournaled) {
         /** Ends the text of a use that only effect logging can recover. */
@@ -58,7 +59,7 @@ public interface Program {
         /** Ends the text of a use that a crash can leave half done. */
         public static final String SEVERAL_COMMITS = " // commits several times";
 
-        /** Whether it changes one thing after the other, outside of any call: a checkpoint may be taken between them. */
+        /** Returns whether it makes several changes outside of any call, so that a checkpoint may fall between them. */
         public boolean isInParts() {
             return text.startsWith("for (");
         }

@@ -24,7 +24,7 @@ public interface Shipping {
         RETURN,
         /** Lets the other depot take all parcels, and removes this one. */
         CLOSE,
-        /** The same, but the parcels are taken from the removed object. */
+        /** Like {@link #CLOSE}, but the parcels are taken from the already removed object. */
         SALVAGE,
         RELEASE,
         CHECKPOINT

@@ -1,32 +1,32 @@
 package dev.reknit.programs;
 
 /**
- * One step of a program.
+ * One step of a test program.
  *
- * @param thread 0 for the main one; steps in a row of one {@link #group} are made at the same time
+ * @param thread 0 for the main thread; consecutive steps of one {@link #group} run concurrently
  * @param object the number of the object
- * @param use what is done with it: the number of one of its uses, or one of the constants
- * @param a the first number that it takes
- * @param b the second
+ * @param use the number of one of the object's operations, or one of the constants
+ * @param a the first argument
+ * @param b the second argument
  */
 public record Step(int thread, int object, int use, int a, int b) {
     /** Writes a checkpoint, and waits for it. */
     public static final int CHECKPOINT = -1;
 
-    /** Asks for a checkpoint, and goes on. */
+    /** Requests a checkpoint, without waiting for it. */
     public static final int REQUEST = -2;
 
-    /** Gives the object up, and constructs it anew. */
+    /** Releases the object, and constructs it again. */
     public static final int RELEASE = -3;
 
     private static final int THREADS = 100;
 
-    /** The number of the steps that are made at the same time; 0 if it is made alone. */
+    /** Returns the number of the group of concurrent steps; 0 if the step runs alone. */
     public int group() {
         return thread / THREADS;
     }
 
-    /** The same in a group, by one of its threads. */
+    /** Returns this step for one thread of a group. */
     public Step on(int group, int other) {
         return new Step(group * THREADS + other, object, use, a, b);
     }
@@ -36,7 +36,7 @@ public record Step(int thread, int object, int use, int a, int b) {
         return thread + "," + object + "," + use + "," + a + "," + b;
     }
 
-    /** What {@link #toString} wrote. */
+    /** Parses the result of {@link #toString}. */
     public static Step parse(String text) {
         String[] parts = text.split(",", -1);
         return new Step(

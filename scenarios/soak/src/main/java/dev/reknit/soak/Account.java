@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** What came of the calls of one method, by those who made them and by its body. */
+/** Counts the outcomes of one method's calls, as its callers and its body see them. */
 final class Account {
     private final LongAdder calls = new LongAdder();
     private final Map<Outcome, LongAdder> outcomes = new EnumMap<>(Outcome.class);
@@ -122,7 +122,7 @@ final class Account {
         return outcomes.getOrDefault(outcome, calls).sum();
     }
 
-    /** Calls that have ended, one way or the other. */
+    /** Returns the number of calls that have ended, with any outcome. */
     long outcomes() {
         return outcomes.values().stream().mapToLong(LongAdder::sum).sum();
     }
@@ -155,7 +155,7 @@ final class Account {
         return interrupts.sum();
     }
 
-    /** The first failure that nobody had planned. */
+    /** Returns the first unexpected failure. */
     @Nullable
     Throwable stranger() {
         return stranger.get();

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Whether what callers, bodies, policies and events say of the same calls agrees. */
+/** Checks that the counts of callers, method bodies, policies and events agree. */
 final class Books {
     private final Environment environment;
     private final List<String> wrong = new ArrayList<>();
@@ -21,7 +21,7 @@ final class Books {
         this.environment = environment;
     }
 
-    /** What does not agree, one line each; to be asked once no call is going on. */
+    /** Returns one line for each discrepancy. No call may be running. */
     List<String> audit() {
         for (Trial each : Trial.values()) {
             everyCall(each);
@@ -50,7 +50,9 @@ final class Books {
         }
     }
 
-    /** Only where no policy is switched off meanwhile, which leaves calls uncounted. */
+    /**
+     * Checks the meters of a method whose policies are never disabled, since a disabled policy leaves calls uncounted.
+     */
     private void alone(Trial trial) {
         Account account = trial.account();
         if (!trial.method().startsWith("together")) {
@@ -88,7 +90,7 @@ final class Books {
                 breakers.stream().mapToLong(each -> each.counters().failures()).sum();
         same(trial, "rejections", rejected, "seen by callers", account.of(Outcome.OPEN));
         same(trial, "attempts", account.begun(), "calls - rejections", account.calls() - rejected);
-        // Those that end after their breaker has opened count no more.
+        // Failures that end after their breaker has opened are not counted.
         notMore(trial, "failures counted", failures, "failures of the body", account.faults());
     }
 
@@ -119,7 +121,7 @@ final class Books {
         Account account = trial.account();
         long started = sum(trial, Hedging.class, Hedging::started);
         notMore(trial, "calls", account.calls(), "attempts", account.begun());
-        // A rival may be called off before it has begun.
+        // A hedged attempt may be cancelled before it has begun.
         notMore(trial, "attempts", account.begun(), "calls + rivals", account.calls() + started);
     }
 

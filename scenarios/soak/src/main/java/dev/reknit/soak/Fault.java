@@ -1,6 +1,6 @@
 package dev.reknit.soak;
 
-/** What a body throws that fails. */
+/** The planned failure of a method body. */
 final class Fault extends Exception {
     private static final long serialVersionUID = 1;
 

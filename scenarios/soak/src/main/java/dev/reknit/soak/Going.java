@@ -4,14 +4,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
-/** The calls that are going on: not too many at a time, and none when somebody wants to look at what is left of them. */
+/** Limits the number of calls in progress, and can pause all calls for an inspection. */
 final class Going {
     private static final int MOST_STAGES = 200;
 
     private final Semaphore stages = new Semaphore(MOST_STAGES);
     private final ReentrantReadWriteLock calls = new ReentrantReadWriteLock(true);
 
-    /** A stage is about to be asked for. */
+    /** Called before a stage is requested. */
     void begin() {
         stages.acquireUninterruptibly();
     }
@@ -21,7 +21,7 @@ final class Going {
         stages.release();
     }
 
-    /** Makes some calls, unless and until somebody is in {@link #without}. */
+    /** Makes some calls, and first waits while a thread is in {@link #without}. */
     void with(Runnable some) {
         calls.readLock().lock();
         try {
@@ -31,7 +31,7 @@ final class Going {
         }
     }
 
-    /** Does something while no call is going on; gives the number of stages that did not complete for that. */
+    /** Runs a task while no call is in progress. Returns the number of stages that failed to complete before it. */
     int without(Runnable something) throws InterruptedException {
         calls.writeLock().lock();
         try {

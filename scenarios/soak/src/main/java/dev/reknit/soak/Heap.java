@@ -7,13 +7,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** How much of the heap is in use after a full collection, from time to time. */
+/** Samples the used heap after full collections. */
 final class Heap {
     private static final MemoryMXBean MEMORY = ManagementFactory.getMemoryMXBean();
 
     private final List<Long> samples = new ArrayList<>();
 
-    /** Takes a sample; soft and weak references are cleared by the first collection, what they led to by the next. */
+    /**
+     * Takes a sample. It collects several times, since the referents of cleared references are freed only by the next
+     * collection.
+     */
     void sample() {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < 3; i++) {
@@ -23,7 +26,7 @@ final class Heap {
         samples.add(least);
     }
 
-    /** By how many bytes it has grown from the first sample to the last; less than 0 if it has shrunk. */
+    /** Returns the growth from the first sample to the last, in bytes; negative if the heap has shrunk. */
     long growth() {
         return samples.isEmpty() ? 0 : samples.get(samples.size() - 1) - samples.get(0);
     }

@@ -13,7 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** What the runtime must not hold once no call is going on. It is given some seconds to let go of it. */
+/**
+ * Finds resources that the runtime still holds when no call is in progress. It allows a few seconds for their release.
+ */
 final class Leftovers {
     private static final int TRIES = 100;
 
@@ -23,7 +25,7 @@ final class Leftovers {
         this.environment = environment;
     }
 
-    /** What is held, one line each; empty if all is well. */
+    /** Returns one line for each leaked resource. */
     List<String> find() {
         List<String> found = look();
         for (int i = 0; i < TRIES && !found.isEmpty(); i++) {
@@ -67,7 +69,7 @@ final class Leftovers {
         }
     }
 
-    /** The runtime shows these to nobody. */
+    /** Counts the pending timers by reflection, since the runtime does not expose them. */
     private static int timers() {
         try {
             Class<?> holder = Class.forName("dev.reknit.runtime.time.SystemTime$Timer");
@@ -87,7 +89,7 @@ final class Leftovers {
             frames.setAccessible(true);
             int used = 0;
             for (AtomicLong each : (AtomicLong[]) frames.invoke(table)) {
-                // The lowest two bits say what it is doing; 0: nothing.
+                // The lowest two bits hold its state; 0 means idle.
                 used += (each.get() & 3) == 0 ? 0 : 1;
             }
             return used;

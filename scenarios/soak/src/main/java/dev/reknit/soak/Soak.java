@@ -17,11 +17,11 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs all {@linkplain Trial trials} at full speed from several threads while {@linkplain Unrest their configuration
- * changes}; stops from time to time to look at the heap, and at the end at {@linkplain Leftovers what is left} and
- * whether {@linkplain Books the numbers agree}. Once in a process: it counts in what it does not make anew.
+ * changes}. Pauses periodically to sample the heap, and finally checks for {@linkplain Leftovers leaks} and
+ * {@linkplain Books inconsistent counts}. It can run only once in a process, because its counters are static.
  */
 public final class Soak {
-    /** From this duration on the heap is asked to be flat; before, the program is still warming up. */
+    /** The minimum duration for which the heap must be flat. Shorter runs are still warming up. */
     private static final Duration LONG = Duration.ofSeconds(60);
 
     private static final long ALLOWED_GROWTH = 1 << 20;
@@ -43,7 +43,10 @@ public final class Soak {
         this.random = new SplittableRandom(seed);
     }
 
-    /** Takes a duration in seconds, 600 if there is none, and a seed; ends with 1 if anything is wrong. */
+    /**
+     * Runs the test. The arguments are a duration in seconds (default 600) and a seed. Exits with 1 if it finds a
+     * problem.
+     */
     public static void main(String[] arguments) throws InterruptedException {
         long seconds = arguments.length > 0 ? Long.parseLong(arguments[0]) : 600;
         long seed = arguments.length > 1
@@ -54,10 +57,10 @@ public final class Soak {
         }
     }
 
-    /** Runs, prints a table, and gives what is wrong, one line each. */
+    /** Runs the test, prints a table, and returns one line for each problem. */
     public static List<String> run(Duration duration, long seed) throws InterruptedException {
         System.out.println("seed " + seed);
-        // Else the look at the file would be a timer that is always pending.
+        // Otherwise polling the configuration file would leave a timer that is always pending.
         System.setProperty("reknit/config/poll", "0");
         Soak soak = new Soak(duration, seed);
         soak.run();
@@ -165,7 +168,7 @@ public final class Soak {
         System.out.println(wrong.isEmpty() ? "nothing is wrong" : String.join(System.lineSeparator(), wrong));
     }
 
-    /** A step of SplitMix64 (Steele, Lea, Flood, 2014): a number without pattern for each of a sequence. */
+    /** One step of SplitMix64 (Steele, Lea, Flood, 2014), which maps a sequence to pseudorandom numbers. */
     static long mixed(long number) {
         long mixed = number * 0x9E3779B97F4A7C15L;
         mixed = (mixed ^ mixed >>> 30) * 0xBF58476D1CE4E5B9L;
@@ -173,7 +176,7 @@ public final class Soak {
         return mixed ^ mixed >>> 31;
     }
 
-    /** Books what is told about the guarded methods. */
+    /** Counts the events of the guarded methods. */
     private static final class Counting implements Listener {
         private final Map<String, Account> accounts = new HashMap<>();
 

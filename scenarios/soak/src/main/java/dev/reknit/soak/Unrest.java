@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 
-/** Changes the configuration of the guarded methods at random, what is counted, and the states of their breakers. */
+/** Randomly changes the configuration of the guarded methods, the metrics settings, and the states of the breakers. */
 final class Unrest {
     private static final List<Setting> SETTINGS = List.of(
             of("retried/Retry/maxRetries", random -> random.nextInt(5)),
@@ -56,7 +56,7 @@ final class Unrest {
             of("togetherLater/Timeout/enabled", SplittableRandom::nextBoolean),
             of("togetherLater/Bulkhead/value", random -> 1 + random.nextInt(8)),
             of("togetherLater/Hedge/delay", random -> random.nextInt(3)),
-            // Not allowed: the methods keep the plans that they have.
+            // Invalid values: the methods keep their current policies.
             of("budgeted/Retry/maxRetries", random -> "-5"),
             of("known/Fallback/maxWeight", random -> "-1"));
 
@@ -121,14 +121,14 @@ final class Unrest {
         }
     }
 
-    /** Takes all changes back. */
+    /** Reverts all changes. */
     void end() {
         SETTINGS.forEach(each -> environment.configuration().remove(each.key()));
         CircuitBreakers.of(environment).all().forEach(CircuitBreakers.Control::reset);
         environment.metrics().countSuccesses(false);
     }
 
-    /** How many changes were made. */
+    /** Returns the number of changes made. */
     long changes() {
         return changes;
     }

@@ -7,7 +7,7 @@ import dev.reknit.Timeout;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
 
-/** What is sold. */
+/** The products for sale. */
 @Service
 class Catalog {
     private final JdbcClient database;
@@ -18,7 +18,7 @@ class Catalog {
         this.trouble = trouble;
     }
 
-    /** As it was last read while the database was there. */
+    /** Returns a product's name. If the database is down, returns the last value read. */
     @Fallback(lastKnownGood = true)
     String name(String sku) {
         return database.sql("SELECT name FROM product WHERE sku = ?")
@@ -50,14 +50,14 @@ class Catalog {
         return "all sold";
     }
 
-    /** Waits while somebody else writes the product. */
+    /** Blocks while another transaction has locked the product. */
     int restock(String sku) {
         return database.sql("UPDATE product SET stock = stock + 1 WHERE sku = ?")
                 .param(sku)
                 .update();
     }
 
-    /** Fails at once while somebody else writes the product. */
+    /** Fails immediately while another transaction has locked the product. */
     int stock(String sku) {
         return database.sql("SELECT stock FROM product WHERE sku = ? FOR UPDATE NOWAIT")
                 .param(sku)

@@ -6,7 +6,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Customers, who get points for what they order. */
+/** The endpoints for customers, who earn points with their orders. */
 @RestController
 class CustomerController {
     private final Orders orders;
@@ -19,7 +19,7 @@ class CustomerController {
         this.points = points;
     }
 
-    /** The points of the customer, with the new ones. */
+    /** Places an order, and returns the customer's new total of points. */
     @PostMapping("/customers/{name}/orders/{sku}")
     int order(@PathVariable String name, @PathVariable String sku) {
         place(sku);

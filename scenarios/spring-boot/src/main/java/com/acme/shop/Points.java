@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.stereotype.Service;
 
-/** Points that customers collect. They are in no database, and outlive the program. */
+/** The points that customers collect. They are in no database, and survive a restart. */
 @Service
 @Checkpointed
 class Points {
@@ -22,7 +22,7 @@ class Points {
         this.trouble = trouble;
     }
 
-    /** All points of the customer; the new ones are safe by then. */
+    /** Adds points durably, and returns the customer's total. */
     @Journaled
     @Retry(maxRetries = 2, jitter = 0)
     public int collect(String customer, int points) {
@@ -31,7 +31,7 @@ class Points {
         return all;
     }
 
-    /** For new customers. Another thread does it, sooner or later. */
+    /** Adds the welcome bonus of a new customer, asynchronously. */
     @Async
     @Journaled
     public void welcome(String customer) {

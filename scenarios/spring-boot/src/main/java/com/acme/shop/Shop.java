@@ -4,7 +4,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.scheduling.annotation.EnableAsync;
 
-/** The program. */
+/** The application. */
 @SpringBootApplication
 @EnableAsync
 public class Shop {

@@ -11,15 +11,15 @@ import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Makes places of the program fail or hang as planned by HTTP, and counts what passes them. */
+/** Injects failures and hangs at named places of the application, controlled by HTTP, and counts the calls there. */
 @RestController
 final class Trouble {
     private final Map<String, Plan> plans = new ConcurrentHashMap<>();
 
-    /** How many calls have come by since the plan was made, and how many of them have not gone yet. */
+    /** The number of calls since the plan was set, and the number that are still in progress. */
     record Seen(int calls, int there) {}
 
-    /** The next calls of a place fail; if they are held, they and all others hang until it is released. */
+    /** Makes the next calls at a place fail. With {@code hold}, all calls there block until the place is released. */
     @PutMapping("/trouble/{place}")
     void plan(
             @PathVariable String place,

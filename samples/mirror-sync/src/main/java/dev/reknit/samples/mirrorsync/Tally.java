@@ -51,7 +51,7 @@ final class Tally implements Listener {
         return new Counts(retries, recoveries, failovers, ejections, returns, fallbacks, restores);
     }
 
-    /** What the client noticed of each mirror. */
+    /** Returns the faults that the client observed for each mirror. */
     Ledger noticed() {
         return noticed;
     }

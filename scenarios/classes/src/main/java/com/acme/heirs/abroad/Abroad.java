@@ -4,7 +4,7 @@ import com.acme.heirs.Answering;
 import com.acme.heirs.Base;
 import java.util.function.IntSupplier;
 
-/** Subclasses that see no more of their superclass than what is protected. */
+/** Subclasses in another package, which see only the public and protected members of their superclass. */
 public final class Abroad {
     private Abroad() {}
 

@@ -4,7 +4,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 
-/** Durable, and extended by others. */
+/** A durable class with subclasses. */
 @Checkpointed
 public class Account {
     @Key
@@ -33,7 +33,7 @@ public class Account {
         cents = to;
     }
 
-    /** A call that nobody else can make is journaled, too. */
+    /** Calls a private journaled method. */
     public void reset() {
         correct(7);
     }
@@ -42,7 +42,7 @@ public class Account {
         return cents;
     }
 
-    /** All of it. */
+    /** Returns the whole state as a string. */
     public String state() {
         return getClass().getSimpleName() + number + ":" + cents;
     }

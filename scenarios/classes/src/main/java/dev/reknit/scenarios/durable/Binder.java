@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/** An application's helper that is not woven, and changes what it was given earlier. */
+/** An unwoven helper of an application, which changes an object that it received earlier. */
 final class Binder implements Runnable {
     static final Function<Object, Integer> CLASSIFY = target -> {
         change(target);

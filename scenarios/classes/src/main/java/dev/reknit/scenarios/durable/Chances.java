@@ -13,7 +13,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Time and chance in the bodies of journaled calls. */
+/** Reads the time and random numbers in journaled calls. */
 @Checkpointed(journal = JournalMode.CALLS)
 public final class Chances {
     private final List<String> found = new ArrayList<>();

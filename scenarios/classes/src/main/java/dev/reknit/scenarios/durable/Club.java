@@ -138,7 +138,7 @@ class Club {
         PHASER
     }
 
-    /** The same with command logging. */
+    /** The same class with command logging. */
     @Checkpointed(onDivergence = OnDivergence.REFUSE)
     static final class Replayed extends Club {}
 
@@ -380,7 +380,7 @@ class Club {
         return type.cast(Objects.requireNonNull(index.get(type)));
     }
 
-    /** Checkpointed, so that it hands out no part: the next call would compare that in any case. */
+    /** Checkpointed, so that it exposes no object of the state, which the next call would always compare. */
     @Checkpointed
     String describe() {
         return members.subList(6, 9)

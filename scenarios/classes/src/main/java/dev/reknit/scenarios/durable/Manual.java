@@ -4,7 +4,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Recover;
 
-/** Recovered when somebody says so. */
+/** Recovered only on request. */
 @Checkpointed(recover = Recover.MANUAL)
 public final class Manual {
     private int count;

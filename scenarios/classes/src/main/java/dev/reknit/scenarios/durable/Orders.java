@@ -83,7 +83,7 @@ public class Orders {
         last = line;
     }
 
-    /** Changes what other calls put in. */
+    /** Changes the objects that other calls added. */
     @Journaled(name = "change", version = 2)
     public void changeAll(int by) {
         lines.values().forEach(all -> all.forEach(each -> each.change(by, "by " + by)));
@@ -92,23 +92,23 @@ public class Orders {
         }
     }
 
-    /** Not journaled: safe with the next checkpoint. */
+    /** Not journaled: durable with the next checkpoint. */
     public void count(long more) {
         sum += more;
         asked++;
     }
 
-    /** What is not saved. */
+    /** Returns a field that is not saved. */
     public int asked() {
         return asked;
     }
 
-    /** Whether the last line is the very object that is among the others. */
+    /** Returns whether the last line is the same instance as one in the map. */
     public boolean sharesLast() {
         return lines.getOrDefault("owned", List.of()).stream().anyMatch(each -> each == last);
     }
 
-    /** All of it. */
+    /** Returns the whole state as a string. */
     public String state() {
         return market + lines + new TreeMap<>(prices) + seen + sum + " " + rate + " " + Arrays.toString(numbers)
                 + Arrays.deepToString(words) + last;

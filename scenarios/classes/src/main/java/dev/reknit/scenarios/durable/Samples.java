@@ -76,7 +76,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The smallest, largest and oddest objects of each class of the JDK that may be in the state, by the names that the manual has for them. */
+/** The smallest, largest and most unusual instances of each supported JDK class, by the names that the manual uses. */
 public final class Samples {
     private static final String ODD = "\u0000 \u00ff \u0100 \ud83d\ude00 \ud800";
 
@@ -99,7 +99,7 @@ public final class Samples {
         orders();
     }
 
-    /** Makes them anew. */
+    /** Returns a fresh set of samples. */
     public static Map<String, List<@Nullable Object>> all() {
         return new Samples().all;
     }
@@ -231,7 +231,7 @@ public final class Samples {
         add("DayOfWeek", DayOfWeek.MONDAY, DayOfWeek.values());
     }
 
-    /** Nothing, something, something odd, and more than goes into one record. */
+    /** Returns test contents: empty, ordinary, unusual, and larger than one record. */
     private static List<Collection<@Nullable Object>> contents(boolean mayHaveNull) {
         List<@Nullable Object> odd = new ArrayList<>(List.of("", ODD, "b", "a"));
         if (mayHaveNull) {
@@ -244,7 +244,7 @@ public final class Samples {
         return List.of(List.of(), List.of("one"), odd, many);
     }
 
-    /** Makes a collection of others. */
+    /** Creates a collection with given contents. */
     private interface Maker {
         Object of(Collection<@Nullable Object> contents);
     }

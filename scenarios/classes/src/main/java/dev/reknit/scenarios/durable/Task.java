@@ -6,7 +6,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /** Has a constant for its status, and a field that is not saved. */
 public class Task {
-    /** Constants that are told apart by {@code ==}. */
+    /** Constants that are compared with {@code ==}. */
     public static final class Status {
         public static final Status OPEN = new Status("open");
         public static final Status DONE = new Status("done");

@@ -6,7 +6,7 @@ import dev.reknit.Journaled;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Makes objects that have what is not saved. */
+/** Creates objects that have unsaved fields. */
 @Checkpointed
 public class Tasks {
     private final Map<String, Task> all = new HashMap<>();

@@ -31,7 +31,7 @@ public final class Answered {
         return word + script.attempt();
     }
 
-    /** Answers with what it is given. */
+    /** Returns a description of the failed call. */
     static final class Handler implements FallbackHandler<String> {
         @Override
         public String handle(FailedCall call) {

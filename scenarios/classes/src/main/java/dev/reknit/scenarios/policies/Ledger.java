@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** State that is put back when a call fails. */
+/** State that is rolled back when a call fails. */
 public final class Ledger {
     @Ephemeral
     private final Script script;
@@ -40,7 +40,7 @@ public final class Ledger {
         return script.attempt();
     }
 
-    /** A result that is not accepted is a failure of the attempt as well. */
+    /** A rejected result also counts as a failed attempt. */
     @Checkpointed
     @Retry(jitter = 0, on = "isEarly")
     public int bookUntil(String name, long amount) {
@@ -53,7 +53,7 @@ public final class Ledger {
         return attempt < 3;
     }
 
-    /** An inner call that fails, and an outer one that goes on. */
+    /** The inner call fails, and the outer one continues. */
     @Checkpointed
     public void bookBoth(String name, long amount) {
         enter(name, amount);
@@ -85,7 +85,7 @@ public final class Ledger {
         script.attempt();
     }
 
-    /** Leaves the state in an odd way while it runs; no other thread may see it. */
+    /** Passes through an inconsistent state, which no other thread may see. */
     @Checkpointed
     public void bookSlowly(Runnable inTheMiddle) {
         version = -1;

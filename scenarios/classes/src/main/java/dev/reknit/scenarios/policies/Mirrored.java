@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Several instances behind one field, and several ways behind one method. */
+/** A pool of instances behind one field, and alternative implementations behind one method. */
 public final class Mirrored {
-    /** What the instances are. */
+    /** The interface of the pool's members. */
     public interface Mirror {
         String fetch(String name, long from) throws IOException;
 

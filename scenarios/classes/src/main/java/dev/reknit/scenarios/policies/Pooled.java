@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Fields of every strategy over the same instances. */
 public final class Pooled {
-    /** What the instances are. */
+    /** The interface of the pool's members. */
     public interface Node {
         int find(String words);
 
@@ -49,7 +49,7 @@ public final class Pooled {
         return result >= 0;
     }
 
-    /** The field of a strategy; that of {@link Strategy#FAILOVER} tests results. */
+    /** Returns the pool with a strategy. The one for {@link Strategy#FAILOVER} also tests results. */
     public Node node(Strategy strategy) {
         return switch (strategy) {
             case LEAST_LOADED -> leastLoaded;

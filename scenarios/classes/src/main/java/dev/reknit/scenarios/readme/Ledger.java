@@ -16,7 +16,7 @@ public class Ledger {
         balances.merge(account, amount, Math::addExact);
     }
 
-    /** What is in an account. */
+    /** Returns the balance of an account. */
     public long balance(String account) {
         return balances.getOrDefault(account, 0L);
     }

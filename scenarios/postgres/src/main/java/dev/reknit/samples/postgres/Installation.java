@@ -21,16 +21,16 @@ final class Installation {
     private Installation() {}
 
     /**
-     * The folder that has them.
+     * Returns the folder with PostgreSQL's programs.
      *
-     * @throws IOException if there is none, with what to do
+     * @throws IOException if there is none; the message has the remedy
      */
     static Path programs() throws IOException, InterruptedException {
         Optional<Path> installed = Stream.concat(onPath(), ofDebian())
                 .filter(Installation::hasPrograms)
                 .findFirst();
         Path folder = installed.isPresent() ? installed.get() : fromCondaForge("postgresql", "initdb");
-        // On the PATH may be links to some of them only.
+        // The PATH may have links to only some of the programs.
         return Objects.requireNonNull(folder.resolve("postgres").toRealPath().getParent());
     }
 
@@ -46,7 +46,9 @@ final class Installation {
                 .map(each -> DEBIAN.resolve(each).resolve("bin"));
     }
 
-    /** Returns the folder of a conda-forge package's programs. It is not in the home folder, as other users run them. */
+    /**
+     * Returns the folder of a conda-forge package's programs. It is not in the home folder, as other users run them.
+     */
     static Path fromCondaForge(String name, String program) throws IOException, InterruptedException {
         Path folder = shared(name);
         Path programs = folder.resolve("bin");

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A PostgreSQL with data and a port of its own, for this machine alone. It can be killed and started again, and ends with the JVM at the latest. Unless it is
- * given {@code fsync=on}, it does not wait for the disk: what a killed process has written is still there, and nobody turns the machine off.
+ * A PostgreSQL server with its own data folder and loopback port. It can be killed and restarted, and ends with the JVM
+ * at the latest. It runs with {@code fsync=off} by default, because the writes of a killed process survive in the page
+ * cache.
  */
 public final class PostgresServer implements AutoCloseable {
     private final Path programs;
@@ -125,15 +126,15 @@ public final class PostgresServer implements AutoCloseable {
         return port;
     }
 
-    /** The url of whichever of two servers can be written to. */
+    /** Returns a URL that connects to whichever of two servers is writable. */
     public String urlWith(PostgresServer other) {
         return "jdbc:postgresql://127.0.0.1:" + port + ",127.0.0.1:" + other.port
                 + "/postgres?user=postgres&targetServerType=primary&connectTimeout=5";
     }
 
     /**
-     * Returns whether tests with PostgreSQL run, and reports on the build's console if they are skipped. They always run
-     * in the slow tier and where {@code REKNIT_POSTGRES} is {@code required}, as in CI, and fail there without it.
+     * Returns whether tests with PostgreSQL run, and reports on the build's console if they are skipped. They always
+     * run in the slow tier and where {@code REKNIT_POSTGRES} is {@code required}, as in CI, and fail there without it.
      */
     public static boolean isExpected() throws InterruptedException {
         try {
@@ -161,22 +162,22 @@ public final class PostgresServer implements AutoCloseable {
         process.start(command("postgres", arguments.toArray(String[]::new)), url());
     }
 
-    /** A new connection of the superuser. */
+    /** Returns a new superuser connection. */
     public Connection connect() throws SQLException {
         return DriverManager.getConnection(url());
     }
 
-    /** The url for the superuser, who needs no password. */
+    /** Returns the URL for the superuser, who needs no password. */
     public String url() {
         return url("postgres");
     }
 
-    /** The url for another user. */
+    /** Returns the URL for another user. */
     public String url(String user) {
         return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=" + user;
     }
 
-    /** The url of a new schema. */
+    /** Creates a schema, and returns its URL. */
     public String newSchemaUrl() {
         String name = "s" + UUID.randomUUID().toString().replace("-", "");
         try (Connection connection = connect()) {
@@ -187,12 +188,12 @@ public final class PostgresServer implements AutoCloseable {
         return url() + "&currentSchema=" + name;
     }
 
-    /** Ends all of its processes at once, as if the machine had failed. */
+    /** Kills all server processes at once, as if the machine had failed. */
     public void kill() {
         process.kill();
     }
 
-    /** Ends it, and deletes its data. */
+    /** Stops the server, and deletes its data. */
     @Override
     public void close() {
         process.close();

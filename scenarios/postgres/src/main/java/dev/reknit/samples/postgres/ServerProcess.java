@@ -94,7 +94,7 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** Ends all of its processes at once, as if the machine had failed. */
+    /** Kills all server processes at once, as if the machine had failed. */
     synchronized void kill() {
         Process running = server;
         server = null;
@@ -106,7 +106,7 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** Ends it, and deletes its data. */
+    /** Stops the server, and deletes its data. */
     @Override
     public synchronized void close() {
         kill();

@@ -9,8 +9,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.IIII_Result;
 
 /**
- * A field is written while its object begins to be watched and is read, as by a checkpoint. The write may be seen by nobody then; so the next
- * checkpoint reads the object once more, and finds it. What is written later is always told.
+ * A field is written while a checkpoint starts to track and read its object. The write may then be neither read nor
+ * reported, so the next checkpoint reads the object once more, and finds it. Later writes are always reported.
  */
 @JCStressTest
 @Outcome(
@@ -38,7 +38,7 @@ public class WriteOrWatch extends Kept {
         result.r1 = field;
     }
 
-    /** The next one, and a write after it; 1 for what was told. */
+    /** The next checkpoint, and a write after it. A result of 1 means that the write was reported. */
     @Arbiter
     public void later(IIII_Result result) {
         result.r2 = told ? 1 : 0;

@@ -7,7 +7,7 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZZ_Result;
 
-/** A call ends while its time is up: it is interrupted before it has ended, or not at all. */
+/** A call ends just as its timeout fires. It must be interrupted before it has ended, or not at all. */
 @JCStressTest
 @Outcome(id = "true, false, false", expect = Expect.ACCEPTABLE, desc = "ended in time, not interrupted")
 @Outcome(id = "false, false, false", expect = Expect.ACCEPTABLE, desc = "over time, the interrupt came before the end")
@@ -18,7 +18,7 @@ public class FireOrLeave {
 
     private final Frame frame = new Frame.Padded();
 
-    /** The call; tells whether it was in time, and whether its thread was interrupted before and after it. */
+    /** The call. Records whether it was in time, and whether its thread was interrupted before and after it. */
     @Actor
     public void call(ZZZ_Result result) {
         result.r2 = Thread.interrupted();
@@ -30,7 +30,7 @@ public class FireOrLeave {
         result.r3 = Thread.interrupted();
     }
 
-    /** The thread that watches, which saw this call's deadline, or that of one before. */
+    /** The watchdog thread, which saw the deadline of this call or of an earlier one. */
     @Actor
     public void watch() {
         frame.fire(RUNNING);

@@ -7,7 +7,10 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/** Two threads call, one frame: whoever has it owns it, so that an interrupt meets the right thread. */
+/**
+ * Two threads compete for one frame. The thread that gets it must be its owner, so that an interrupt reaches the right
+ * thread.
+ */
 @JCStressTest
 @Outcome(id = "[0123], [0123]", expect = Expect.ACCEPTABLE, desc = "each owned the frame in each call that got it")
 @Outcome(expect = Expect.FORBIDDEN, desc = "a call in a frame of the other thread")

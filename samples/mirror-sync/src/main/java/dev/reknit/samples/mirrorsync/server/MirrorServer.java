@@ -65,12 +65,12 @@ public final class MirrorServer implements Closeable {
         this.address = listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
-    /** What it is called: {@code mirror-1}, {@code mirror-2}, and so on. */
+    /** Returns the name: {@code mirror-1}, {@code mirror-2}, and so on. */
     public String name() {
         return name;
     }
 
-    /** Where it listens; the same after it died and returned. */
+    /** Returns the listening address, which stays the same after a restart. */
     public InetSocketAddress address() {
         return address;
     }

@@ -7,8 +7,8 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Writes down how each test ended, a line for each: the outcome, the test's unique id, and what it threw, divided by
- * tabs. A class or another group of tests has a line if it was skipped or failed as such.
+ * Records the result of each test as one tab-separated line: the outcome, the test's unique id, and its exception. A
+ * class or other container gets a line if it was itself skipped or failed.
  */
 final class Recorder implements TestExecutionListener {
     private static final int MOST_OF_A_MESSAGE = 300;

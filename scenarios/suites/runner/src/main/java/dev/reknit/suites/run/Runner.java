@@ -11,14 +11,14 @@ import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** A program that runs all tests of a folder of classes, and writes down what became of each. */
+/** Runs all tests in a folder of classes, and writes their results to a file. */
 public final class Runner {
-    /** What Maven's Surefire takes for a test. */
+    /** The class names that Maven's Surefire treats as tests. */
     private static final String NAMES = "^(.*[.])?(Test[^.]*|[^.]*Tests?|[^.]*TestCase)$";
 
     private Runner() {}
 
-    /** Takes the folder, a regular expression for the names of classes, and the file that results are written to. */
+    /** Runs the tests. The arguments are the folder, a regular expression for class names, and the result file. */
     public static void main(String[] arguments) throws IOException {
         Recorder recorder = new Recorder();
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
@@ -27,7 +27,7 @@ public final class Runner {
                 .build();
         LauncherFactory.create().execute(request, recorder);
         Files.write(Path.of(arguments[2]), recorder.lines());
-        // Threads that tests have left behind must not keep the JVM.
+        // Threads that tests have left behind must not keep the JVM alive.
         System.exit(0);
     }
 }
