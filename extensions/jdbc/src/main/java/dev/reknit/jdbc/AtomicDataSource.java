@@ -52,7 +52,7 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
 
     @Override
     public Connection getConnection() throws SQLException {
-        return source.open(target::getConnection);
+        return source.getConnection();
     }
 
     @Override

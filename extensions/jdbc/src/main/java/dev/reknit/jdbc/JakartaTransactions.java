@@ -3,6 +3,7 @@ package dev.reknit.jdbc;
 import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.transaction.Coordinator;
+import dev.reknit.jdbc.transaction.EnlistingPools;
 import dev.reknit.jdbc.transaction.JoinedConnection;
 import dev.reknit.jdbc.transaction.ManagedTransaction;
 import dev.reknit.jdbc.transaction.TransactionSource;
@@ -39,6 +40,10 @@ import org.jspecify.annotations.Nullable;
  * transactions.commit();
  * }</pre>
  *
+ * <p>Any other resource that enlists with the manager takes part in its two-phase commit: further databases, also behind
+ * an {@link AtomicDataSource} of their own, and message brokers. After a crash, run the manager's recovery before the
+ * first durable object is constructed.
+ *
  * <p>An atomic method that is called without a transaction gets one with its first connection.
  * A commit inside the method takes effect when the method returns.
  *
@@ -50,22 +55,26 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
     private final TransactionManager manager;
     private final TransactionSource database;
 
-    /** What each thread has begun or resumed here. The manager knows whether the thread has it still. */
+    /** The transaction that each thread last began or resumed here. Only the manager knows whether it is still current. */
     private final ThreadLocal<@Nullable Begun> latest = new ThreadLocal<>();
 
     private final Map<Transaction, Begun> suspended = new ConcurrentHashMap<>();
+
+    private final EnlistingPools pools;
 
     private record Begun(Transaction transaction, ManagedTransaction managed) {}
 
     private JakartaTransactions(TransactionManager manager, TransactionSource database) {
         this.manager = manager;
         this.database = database;
+        this.pools = new EnlistingPools(manager);
     }
 
     /**
      * Wraps a transaction manager.
      *
-     * @param database stores the decisions; its pool has to enlist connections with the manager, and needs no XA
+     * @param database stores the decisions; its pool has to enlist connections with the manager, and needs XA
+     *     unless it is the only resource
      * @throws IllegalStateException if the data source has a manager already
      */
     public static JakartaTransactions of(TransactionManager manager, AtomicDataSource database) {
@@ -74,7 +83,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
         return created;
     }
 
-    /** The transaction of this thread; null if it has none that was begun here. */
+    /** Returns this thread's transaction; null if it has none that was begun here. */
     private @Nullable ManagedTransaction own() throws SystemException {
         Begun begun = latest.get();
         return begun != null && begun.transaction().equals(manager.getTransaction()) ? begun.managed() : null;
@@ -85,7 +94,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
         return own != null && !own.isShown() && !own.isEnding();
     }
 
-    /** The same as {@link #own}, for a program that says it has one. */
+    /** As {@link #own}, but throws for a transaction that only an atomic method has begun. */
     private @Nullable ManagedTransaction shown() throws SystemException {
         if (isHidden()) {
             throw new IllegalStateException("this thread has begun no transaction");
@@ -106,10 +115,12 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
             throw new NotSupportedException(
                     unit + " has a " + other.name() + " already, which is not the manager's. Begin this one first");
         }
-        if (manager.getStatus() == Status.STATUS_NO_TRANSACTION) {
-            database.tables().prepareOnce();
+        if (!pools.resumeReserved()) {
+            if (manager.getStatus() == Status.STATUS_NO_TRANSACTION) {
+                database.tables().prepareOnce();
+            }
+            manager.begin();
         }
-        manager.begin();
         Transaction transaction = manager.getTransaction();
         AtomicUnit owner = other == null ? unit : null;
         ManagedTransaction begun = new ManagedTransaction(database, manager, transaction);
@@ -120,7 +131,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
         try {
             transaction.registerSynchronization(begun);
         } catch (RollbackException timedOut) {
-            // The commit says so.
+            // The commit reports the timeout.
         }
         return begun;
     }
@@ -153,7 +164,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
         }
     }
 
-    /** If the transaction has objects in it, this thread can change none until it is resumed. */
+    /** Suspends the transaction. If it includes objects, this thread can change none until it is resumed. */
     @Override
     public @Nullable Transaction suspend() throws SystemException {
         if (isHidden()) {
@@ -218,6 +229,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
                             "An atomic method is called in a transaction that is ending, or has objects of another thread."
                                     + " Call it before the commit, on the thread that has begun the transaction");
                 }
+                enlistDatabase();
                 return own;
             } catch (SystemException broken) {
                 throw new StoreException(
@@ -226,29 +238,69 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
             }
         }
 
+        /** The commit needs this connection for the decision row, and must not wait for it with objects locked. */
+        private void enlistDatabase() {
+            try {
+                checkEnlisting();
+                database.target().getConnection().close();
+            } catch (SQLException unavailable) {
+                throw new StoreException(
+                        "An atomic method was not called, because its transaction got no connection of " + database
+                                + ": " + unavailable.getMessage() + ". Roll it back, and begin again.",
+                        unavailable);
+            }
+        }
+
         @Override
-        public @Nullable Connection connection(JoinedConnection.Opener opener) throws SQLException {
+        public @Nullable Connection connection(TransactionSource source, JoinedConnection.Opener opener)
+                throws SQLException {
             try {
                 ManagedTransaction own = own();
                 AtomicUnit unit = AtomicUnit.current();
                 int status = manager.getStatus();
+                if ((unit == null && status == Status.STATUS_NO_TRANSACTION)
+                        || (source != database && !pools.enlists(source))) {
+                    return null;
+                }
                 if (status == Status.STATUS_COMMITTED) {
                     return opener.open();
                 }
                 if (own != null) {
-                    return own.connection(opener);
+                    checkEnlisting();
+                    return own.connection(source, opener);
                 }
                 if (unit == null || unit.outer() instanceof ManagedTransaction) {
-                    // With a unit, the program has suspended its transaction.
-                    return unit == null && status == Status.STATUS_NO_TRANSACTION ? null : opener.open();
+                    return opener.open(); // With a unit, the application has suspended its transaction.
                 }
                 if (status != Status.STATUS_NO_TRANSACTION) {
                     throw foreign();
                 }
-                return unit.outer() == null ? start().connection(opener) : null;
+                if (unit.outer() != null) {
+                    return null;
+                }
+                checkEnlisting();
+                return start().connection(source, opener);
             } catch (NotSupportedException | SystemException broken) {
-                throw new SQLException("the transaction manager has failed: " + broken, broken);
+                throw EnlistingPools.failed(broken);
             }
+        }
+
+        private void checkEnlisting() throws SQLException {
+            if (!pools.enlists(database)) {
+                throw ManagedTransaction.notEnlisted(database);
+            }
+        }
+
+        @Override
+        public @Nullable Runnable reserve(TransactionSource source, boolean isAtomic, boolean isUser)
+                throws SQLException {
+            if (!pools.enlists(source)) {
+                return null;
+            }
+            if (source != database && !isUser) {
+                return () -> {}; // A needless branch would cost a two-phase commit, or fail for a pool without XA.
+            }
+            return pools.reserve(source, isAtomic, database.tables()::prepareOnce);
         }
 
         @Override
@@ -265,19 +317,8 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
         }
 
         @Override
-        public <T> T outside(Sql.Work<T> work) throws SQLException {
-            try {
-                Transaction running = manager.suspend();
-                try (Connection connection = database.target().getConnection()) {
-                    return work.run(connection);
-                } finally {
-                    if (running != null) {
-                        manager.resume(running);
-                    }
-                }
-            } catch (InvalidTransactionException | SystemException broken) {
-                throw new SQLException("the transaction manager has failed: " + broken, broken);
-            }
+        public <T> T outside(TransactionSource source, Sql.Work<T> work) throws SQLException {
+            return pools.outside(source, work);
         }
 
         private static RefusedCallException foreign() {

@@ -4,12 +4,16 @@ import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.folder.JdbcFolder;
 import dev.reknit.jdbc.shared.JdbcSharedStore;
 import dev.reknit.jdbc.sql.Durations;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.Table;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.SharedStore;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreProvider;
 import dev.reknit.runtime.store.StoreSettings;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -50,6 +54,18 @@ public final class JdbcStoreProvider implements StoreProvider {
         long lease = millis(settings, LEASE, Durations.LEASE);
         return FolderStore.openConfigured(
                 JdbcFolder.open(connect(settings, lease), name(settings), lease), form, settings);
+    }
+
+    @Override
+    public boolean exists(StoreSettings settings) {
+        try (Database database = connect(settings, millis(settings, LEASE, Durations.LEASE))) {
+            String lease = JdbcFolder.prefixed(name(settings));
+            return database.has(Table.LEASE)
+                    && database.execute((connection, again) ->
+                            Sql.number(connection, "select count(*) from reknit_lease where name = ?", lease) > 0);
+        } catch (IOException e) {
+            throw new StoreException("Cannot look for store " + settings.name() + ": " + e.getMessage() + ".", e);
+        }
     }
 
     @Override

@@ -267,7 +267,7 @@ class PostgresTest {
         try (Connection old = database.getConnection()) {
             assertThat(Decisions.borrow(database, 30_000)
                             .<Boolean>execute((own, again) ->
-                                    DecisionTable.setUp(own, true).resolve(own, UUID.randomUUID())))
+                                    DecisionTable.setUp(own, true).resolve(own, UUID.randomUUID(), List.of())))
                     .isFalse();
             rows.update("update reknit_decision set written = written - 60000"); // Without the margin for clocks.
             startAndUse(database);

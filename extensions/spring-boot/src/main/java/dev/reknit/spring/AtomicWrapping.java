@@ -7,16 +7,24 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.util.ClassUtils;
 
-/** Makes the primary data source an {@link AtomicDataSource}. */
+/** Makes the primary data source an {@link AtomicDataSource}, and joins a Jakarta transaction manager. */
 final class AtomicWrapping implements BeanPostProcessor, BeanFactoryInitializer<ListableBeanFactory>, DisposableBean {
+    private static final boolean HAS_JTA = Stream.of(
+                    "jakarta.transaction.TransactionManager",
+                    "org.springframework.transaction.jta.JtaTransactionManager")
+            .allMatch(each -> ClassUtils.isPresent(each, AtomicWrapping.class.getClassLoader()));
+
     private final ConfigurableListableBeanFactory beans;
+    private final @Nullable JtaWrapping jta = HAS_JTA ? new JtaWrapping() : null;
     private final DataSources registry = DataSources.of(Environment.current());
     private final List<AtomicDataSource> wrappers = new CopyOnWriteArrayList<>();
 
@@ -26,12 +34,18 @@ final class AtomicWrapping implements BeanPostProcessor, BeanFactoryInitializer<
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof DataSource pool
-                && !(bean instanceof AtomicDataSource)
-                && primary().contains(name)) {
-            AtomicDataSource wrapper = AtomicDataSource.of(pool);
-            wrappers.add(wrapper);
+        if (bean instanceof DataSource pool && primary().contains(name)) {
+            AtomicDataSource wrapper = bean instanceof AtomicDataSource own ? own : AtomicDataSource.of(pool);
+            if (wrapper != bean) {
+                wrappers.add(wrapper);
+            }
+            if (jta != null) {
+                jta.use(wrapper);
+            }
             return wrapper;
+        }
+        if (jta != null) {
+            jta.initialized(bean, name);
         }
         return bean;
     }
@@ -54,6 +68,9 @@ final class AtomicWrapping implements BeanPostProcessor, BeanFactoryInitializer<
                     + ". Define one, or mark one as @Primary");
         }
         factory.getBean(names.get(0));
+        if (jta != null) {
+            JtaWrapping.createManagers(factory);
+        }
     }
 
     private List<String> primary() {

@@ -7,16 +7,26 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** A transaction manager as its data source sees it, which has to work without the classes of Jakarta. */
+/** A Jakarta transaction manager as the data sources see it. They have to load without Jakarta's classes. */
 public interface Coordinator extends TransactionWatch {
     /** As {@link dev.reknit.runtime.atomic.Decider#current}. */
     @Nullable
     OuterTransaction current();
 
-    /** A connection in the transaction of this thread; null if the manager has none for it. */
+    /** Returns a connection in this thread's transaction; null if the manager has no part in it. */
     @Nullable
-    Connection connection(JoinedConnection.Opener opener) throws SQLException;
+    Connection connection(TransactionSource source, JoinedConnection.Opener opener) throws SQLException;
 
-    /** Runs work on a connection that is not enlisted in the transaction of this thread. */
-    <T> T outside(Sql.Work<T> work) throws SQLException;
+    /**
+     * Enlists a connection for a call that is about to lock objects, in the transaction that the call will use.
+     *
+     * @param isAtomic whether the call begins a transaction if the thread has none
+     * @param isUser whether the method is known to use the data source
+     * @return a task for the end of the call; null if its connections will not be enlisted
+     */
+    @Nullable
+    Runnable reserve(TransactionSource source, boolean isAtomic, boolean isUser) throws SQLException;
+
+    /** Runs work on a connection that is not enlisted in this thread's transaction. */
+    <T> T outside(TransactionSource source, Sql.Work<T> work) throws SQLException;
 }

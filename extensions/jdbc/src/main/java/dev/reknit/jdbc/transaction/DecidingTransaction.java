@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * A database transaction in an atomic unit. While the objects prepare, it inserts a row into the {@link DecisionTable},
  * so its commit decides the unit.
  *
- * <p>A unit may use several databases. The transaction that writes decides, and the others may only read. For the
- * thread of the unit.
+ * <p>A unit may use several databases. The transaction that writes decides, and the others may only read, unless a
+ * Jakarta manager commits them together. For the thread of the unit.
  */
 public abstract class DecidingTransaction implements OuterTransaction {
     public final TransactionSource source;
@@ -108,6 +108,21 @@ public abstract class DecidingTransaction implements OuterTransaction {
         }
     }
 
+    /** Returns whether its commit includes the writes to a data source. */
+    boolean commitsWith(TransactionSource other) {
+        return isOf(other);
+    }
+
+    /** Adds a branch in another database, which commits with this transaction. */
+    final void add(DecidingTransaction branch) {
+        branch.unit = unit;
+        branch.group = group;
+        group.add(branch);
+        for (int i = 0; i < calls.size(); i++) {
+            branch.calls.push(branch.scopes.open());
+        }
+    }
+
     final void leaveGroup() {
         group.remove(this);
     }
@@ -127,7 +142,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
     @Override
     public void attach(PendingUnit to) {
         pending = to;
-        unit = to.unit();
+        group.forEach(each -> each.unit = to.unit());
     }
 
     // ---- statements of the application
@@ -192,7 +207,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** Rejects a write to a data source if the unit has written to another. */
     final void checkNoOtherWriter(TransactionSource writer, Step step) throws SQLException {
         for (DecidingTransaction each : group) {
-            if (!each.isOf(writer) && each.mayHaveWritten()) {
+            if (!each.commitsWith(writer) && each.mayHaveWritten()) {
                 String reason = twoWriters(each.source, writer);
                 if (step != Step.BEFORE_UPDATE) {
                     Objects.requireNonNull(unit).setRollbackOnly(reason);
@@ -204,7 +219,8 @@ public abstract class DecidingTransaction implements OuterTransaction {
 
     private static String twoWriters(TransactionSource first, TransactionSource second) {
         return "it has changed another database, " + first + ", and cannot commit atomically with " + second
-                + ". Write to the second database after the transaction, or through an Outbox";
+                + ". Enlist both in a Jakarta transaction, or write to the second database after the transaction or"
+                + " through an Outbox";
     }
 
     @Override
@@ -262,7 +278,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
                 if (each.aborted != null) {
                     throw each.aborted;
                 }
-                if (group.size() > 1 && each.mayHaveWritten()) {
+                if (group.size() > 1 && (writer == null || !writer.commitsWith(each.source)) && each.mayHaveWritten()) {
                     if (writer != null) {
                         throw new RefusedCallException(
                                 of + " was rolled back: " + twoWriters(writer.source, each.source));

@@ -3,6 +3,7 @@ package dev.reknit.jdbc.transaction;
 import dev.reknit.jdbc.folder.CarriedTails;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.PreparedTransactions;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.jdbc.sql.Table;
@@ -10,7 +11,9 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.event.StoreCode;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -208,12 +211,17 @@ public final class DecisionTable {
      */
     synchronized void verify(Connection connection, String server) throws SQLException {
         List<String> lost = new ArrayList<>(0);
+        Boolean mayBePrepared = null;
         for (Decision each : finished) {
             if (loss == null && !each.server().equals(server)) {
-                if (!isCommitted(connection, each.unit()) && each.isStillOwned()) {
-                    lost.add(each.method());
-                } else {
+                // A crash can leave the branch with the row prepared. Ask first: the manager may commit it meanwhile.
+                mayBePrepared = mayBePrepared != null
+                        ? mayBePrepared
+                        : !prepared(connection).isEmpty();
+                if (isCommitted(connection, each.unit()) || !each.isStillOwned()) {
                     each.seenOn(server);
+                } else if (!mayBePrepared) {
+                    lost.add(each.method());
                 }
             }
         }
@@ -265,23 +273,37 @@ public final class DecisionTable {
 
     // ---- recovery, in auto-commit mode
 
-    /** Returns whether a unit has committed. Waits for a transaction that has its row, and blocks one that has not. */
-    public boolean resolve(Connection connection, UUID unit) throws SQLException {
+    /** Returns the prepared XA branches that may have a row of this table. */
+    List<String> prepared(Connection connection) throws SQLException {
+        return PreparedTransactions.on(connection, table);
+    }
+
+    /**
+     * Returns whether a unit has committed. Waits for a transaction that has its row, and blocks one that has not.
+     *
+     * @param prepared as {@link #prepared}. They last until their manager recovers, so the wait is cut short: the server
+     *     would keep each abandoned session waiting
+     */
+    public boolean resolve(Connection connection, UUID unit, List<String> prepared) throws SQLException {
         if (!Sql.run(connection, "select method from " + table + " where id = ?", SELF)
                 .contains(identity)) {
             throw new SQLException("the data source no longer leads to the database of the " + name);
         }
-        try {
-            Sql.run(
-                    connection,
-                    "insert into " + table + COLUMNS + "(?, false, 0, '', " + dialect.now() + ")",
-                    unit.toString());
+        try (PreparedStatement abort = connection.prepareStatement(
+                "insert into " + table + COLUMNS + "(?, false, 0, '', " + dialect.now() + ")")) {
+            abort.setString(1, unit.toString());
+            if (!prepared.isEmpty()) {
+                abort.setQueryTimeout(1);
+            }
+            abort.executeUpdate();
             return false;
         } catch (SQLException failure) {
-            if (!SqlAdvice.isDuplicateKey(failure)) {
-                throw failure;
+            if (SqlAdvice.isDuplicateKey(failure)) {
+                return isCommitted(connection, unit);
             }
-            return isCommitted(connection, unit);
+            throw prepared.isEmpty() || !SqlAdvice.isPassing(failure)
+                    ? failure
+                    : new SQLTransientException(PreparedTransactions.advice(prepared), failure);
         }
     }
 

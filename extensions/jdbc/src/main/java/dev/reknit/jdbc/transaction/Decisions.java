@@ -2,13 +2,17 @@ package dev.reknit.jdbc.transaction;
 
 import dev.reknit.jdbc.connection.Connections;
 import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.sql.PreparedTransactions;
 import dev.reknit.runtime.atomic.Decider;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
+import java.sql.SQLTimeoutException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -69,13 +73,21 @@ public record Decisions(Database database, DecisionTable table) implements Decid
 
     @Override
     public boolean isKept(UUID unit) {
+        AtomicReference<List<String>> prepared = new AtomicReference<>(List.of());
         try {
-            return database.execute((connection, again) -> table.resolve(connection, unit));
+            return database.execute((connection, again) -> {
+                List<String> found = table.prepared(connection);
+                prepared.set(found);
+                return table.resolve(connection, unit, found);
+            });
         } catch (IOException e) {
+            // The last attempt may have been too short to learn why it waited.
+            List<String> blockers = Objects.requireNonNull(prepared.get());
+            String reason = e.getCause() instanceof SQLTimeoutException && !blockers.isEmpty()
+                    ? PreparedTransactions.advice(blockers)
+                    : e.getMessage();
             throw new StoreException(
-                    "Cannot look up the outcome of transaction " + unit + " in " + database + ": " + e.getMessage()
-                            + ".",
-                    e);
+                    "Cannot look up the outcome of transaction " + unit + " in " + database + ": " + reason + ".", e);
         }
     }
 

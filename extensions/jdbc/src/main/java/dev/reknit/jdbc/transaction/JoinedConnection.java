@@ -12,7 +12,9 @@ import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ public final class JoinedConnection implements InvocationHandler {
     private final Opener opener;
     private final List<Runnable> atEnd = new ArrayList<>();
     private @Nullable Connection own;
+    private @Nullable AtomicInteger openOfThread;
     private @Nullable JoinedTransaction joined;
     private @Nullable Map<Savepoint, UnitMark> savepoints;
     private @Nullable BooleanSupplier isAfterCompletion;
@@ -75,6 +78,7 @@ public final class JoinedConnection implements InvocationHandler {
         boolean autoCommit = DecidingTransaction.find(AtomicUnit.current(), source) instanceof JoinedTransaction
                 ? !source.beginsTransactions()
                 : source.opened(opened.own());
+        opened.openOfThread = source.order().opened();
         if (!autoCommit) {
             opened.mode = Mode.POOL_DEFAULT;
             source.begun(opened);
@@ -423,9 +427,12 @@ public final class JoinedConnection implements InvocationHandler {
                 transaction.closing(this);
             } else if (!isSplit(true) && unit != null && unit.isCalling() && !isExplicit() && mayHaveWritten()) {
                 unit.failCall(JoinedTransaction.NOT_COMMITTED);
+            } else if (unit == null && isUsed()) {
+                source.foreign().closedUncommitted();
             }
         } finally {
             closed = true;
+            Objects.requireNonNull(openOfThread).decrementAndGet();
             source.ended(this);
             Connection free = free();
             try {

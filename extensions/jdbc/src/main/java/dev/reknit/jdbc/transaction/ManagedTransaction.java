@@ -16,23 +16,27 @@ import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction of Jakarta's manager. The objects are no resource of it: they are prepared before it is asked to commit, so with one database it commits in one
- * phase and writes no log. For the thread that has it; the manager may call back on any.
+ * A transaction of a Jakarta manager. The objects are not one of its XA resources: they prepare before the manager is
+ * asked to commit, and the decision row commits with the branch of the first data source. So with one database, the
+ * manager commits in one phase and writes no log. For the transaction's thread; the manager may call back on any.
  */
 public final class ManagedTransaction extends DecidingTransaction implements Synchronization {
     private final TransactionManager manager;
     private final Transaction transaction;
+    private final Map<TransactionSource, EnlistedBranch> branches = new LinkedHashMap<>(2);
 
-    /** Whether the program has begun it and not ended it. One of an atomic method is there before and after. */
+    /** Whether the application has begun it and not yet ended it. That of an atomic method is hidden before and after. */
     private boolean shown;
 
     private volatile boolean ending;
 
-    /** What the manager said of resources besides the database, which has committed. */
+    /** The manager's report that the decision has committed, but another resource may not have. */
     private @Nullable HeuristicMixedException mixed;
 
     public ManagedTransaction(TransactionSource source, TransactionManager manager, Transaction transaction) {
@@ -42,7 +46,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         this.transaction = transaction;
     }
 
-    // ---- what the program does
+    // ---- calls of the application
 
     public boolean isShown() {
         return shown;
@@ -56,44 +60,65 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         return ending;
     }
 
-    /** A connection whose statements are counted. */
-    public Connection connection(JoinedConnection.Opener opener) throws SQLException {
-        Connection connection = enlisted(opener);
+    /** Returns an enlisted connection whose statements are tracked. */
+    public Connection connection(TransactionSource of, JoinedConnection.Opener opener) throws SQLException {
+        Connection connection = enlisted(of, opener);
+        DecidingTransaction branch = isOf(of) ? this : branches.computeIfAbsent(of, this::newBranch);
         return WatchedStatement.proxy(
                 Connection.class,
                 (self, method, given) ->
-                        WatchedStatement.forward(self, connection, method, given, this::on, this::failed));
+                        WatchedStatement.forward(self, connection, method, given, branch::on, branch::failed));
+    }
+
+    private EnlistedBranch newBranch(TransactionSource of) {
+        EnlistedBranch branch = new EnlistedBranch(of, this);
+        add(branch);
+        return branch;
+    }
+
+    @Override
+    boolean commitsWith(TransactionSource other) {
+        return isOf(other) || branches.containsKey(other);
     }
 
     @Override
     public <T> T onConnection(Sql.Work<T> work) throws SQLException {
-        try (Connection connection = enlisted(source.target()::getConnection)) {
-            return source.bounded(connection, work);
+        return onEnlisted(source, work);
+    }
+
+    static <T> T onEnlisted(TransactionSource of, Sql.Work<T> work) throws SQLException {
+        try (Connection connection = enlisted(of, of.target()::getConnection)) {
+            return of.bounded(connection, work);
         }
     }
 
-    /** A mapper writes when the manager commits, which is too late to ask. */
+    /** An object-relational mapper writes during the commit, after the last chance to ask the database. */
     @Override
     boolean mayHaveWritten() {
         return true;
     }
 
-    private Connection enlisted(JoinedConnection.Opener opener) throws SQLException {
+    private static Connection enlisted(TransactionSource of, JoinedConnection.Opener opener) throws SQLException {
+        boolean unused = of.order().noteUse();
         Connection connection = opener.open();
         boolean isEnlisted = false;
         try {
-            isEnlisted = !connection.getAutoCommit();
+            isEnlisted = !Enlistment.isAutoCommit(connection);
         } finally {
             if (!isEnlisted) {
                 Connections.drop(connection);
             }
         }
         if (!isEnlisted) {
-            throw new SQLException("a connection of " + source
-                    + " commits by itself within a transaction of the manager. Use a pool that enlists"
-                    + " its connections, such as Agroal with its integration for Narayana");
+            throw notEnlisted(of);
         }
         return connection;
+    }
+
+    /** Returns the failure for a pool that the manager does not control. */
+    public static SQLException notEnlisted(TransactionSource of) {
+        return new SQLException("a connection of " + of + " does not take part in the transaction of the manager."
+                + " Use a pool that enlists its connections, such as Agroal with its integration for Narayana");
     }
 
     public void commit()
@@ -149,7 +174,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         return pending;
     }
 
-    /** What a thread changes belongs to its unit, so nothing may be changed for another transaction meanwhile. */
+    /** Rejects changes of objects while it is suspended: they would belong to this thread's unit, and so to it. */
     public void suspended(boolean is) {
         if (unit != null) {
             unit.refuseCalls(
@@ -160,7 +185,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         }
     }
 
-    // ---- what the manager does by itself
+    // ---- callbacks of the manager
 
     @Override
     public void beforeCompletion() {
@@ -171,7 +196,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         ending = true;
     }
 
-    /** After a timeout this is another thread, and the objects are taken back when their own ends the transaction. */
+    /** After a timeout this runs on another thread. The objects then roll back when their thread ends the transaction. */
     @Override
     public void afterCompletion(int status) {
         PendingUnit left = pending;
@@ -181,7 +206,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         }
     }
 
-    // ---- what becomes of the unit
+    // ---- calls of the unit
 
     @Override
     public void returned() {}
@@ -200,6 +225,9 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
             }
             if (!others.isEmpty() || statements > 1) {
                 beginDeciding(of, others);
+            }
+            for (EnlistedBranch each : branches.values()) {
+                each.beginDeciding(of, List.of()); // PostgreSQL would report an aborted branch as prepared.
             }
             return true;
         } catch (SQLException | SystemException failure) {
@@ -234,7 +262,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         return new StoreException(of + " was rolled back, because its transaction did not commit: " + why + ".", why);
     }
 
-    /** It always decides, so it has either ended or is to roll back. */
+    /** It always decides, so it has either ended already or has to roll back. */
     @Override
     void dismiss(boolean commits) {
         if (ending) {

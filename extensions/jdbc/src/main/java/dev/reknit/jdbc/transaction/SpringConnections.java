@@ -1,12 +1,16 @@
 package dev.reknit.jdbc.transaction;
 
+import dev.reknit.runtime.store.StoreException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -14,19 +18,22 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of Spring's transaction. Object-relational mappers may take it only when they need it, so a transaction may have none yet when an atomic method
- * is called in it. Called by reflection, since most programs have no Spring. Immutable.
+ * Inspects Spring's transaction of the current thread. Uses reflection, because Spring is optional. Immutable.
  */
 final class SpringConnections {
     private static final String TRANSACTIONS =
             "org.springframework.transaction.support.TransactionSynchronizationManager";
     private static final String CONNECTIONS = "org.springframework.jdbc.datasource.DataSourceUtils";
 
-    private final MethodHandle hasResource;
+    /** Spring's methods that run the callbacks after a commit, or the code inside a transaction. */
+    private static final Set<String> BOUNDARIES = Set.of("triggerAfterCommit", "execute", "invokeWithinTransaction");
+
     private final MethodHandle getConnection;
     private final MethodHandle releaseConnection;
     private final Class<?> synchronization;
     private final Method isSynchronized;
+    private final Method isActual;
+    private final Method isReadOnly;
     private final Method register;
     private final Method resources;
 
@@ -34,11 +41,11 @@ final class SpringConnections {
         synchronization = Class.forName(
                 transactions.getPackageName() + ".TransactionSynchronization", false, transactions.getClassLoader());
         isSynchronized = transactions.getMethod("isSynchronizationActive");
+        isActual = transactions.getMethod("isActualTransactionActive");
+        isReadOnly = transactions.getMethod("isCurrentTransactionReadOnly");
         register = transactions.getMethod("registerSynchronization", synchronization);
         resources = transactions.getMethod("getResourceMap");
         MethodHandles.Lookup lookup = MethodHandles.publicLookup();
-        hasResource =
-                lookup.findStatic(transactions, "hasResource", MethodType.methodType(boolean.class, Object.class));
         getConnection = lookup.findStatic(
                 connections, "getConnection", MethodType.methodType(Connection.class, DataSource.class));
         releaseConnection = lookup.findStatic(
@@ -47,7 +54,7 @@ final class SpringConnections {
                 MethodType.methodType(void.class, Connection.class, DataSource.class));
     }
 
-    /** Null if there is no Spring. */
+    /** Returns null if Spring is not on the class path. */
     static @Nullable SpringConnections find() {
         ClassLoader own = SpringConnections.class.getClassLoader();
         ClassLoader context = Thread.currentThread().getContextClassLoader();
@@ -126,17 +133,59 @@ final class SpringConnections {
         }
     }
 
-    /** Has the transaction of this thread take its connection, if there is one that uses a data source. */
+    /** Returns whether this thread is in a transaction that is not read-only, and can still roll back. */
+    boolean isInWritingTransaction() {
+        return (boolean) call(isActual)
+                && (boolean) call(isSynchronized)
+                && !(boolean) call(isReadOnly)
+                && !isAfterCommit();
+    }
+
+    /** Spring reports a transaction as active during its {@code afterCommit} callbacks. Only the stack shows them. */
+    private static boolean isAfterCommit() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.filter(
+                                each -> each.getClassName().startsWith("org.springframework.transaction."))
+                        .map(StackWalker.StackFrame::getMethodName)
+                        .filter(BOUNDARIES::contains)
+                        .findFirst())
+                .equals(Optional.of("triggerAfterCommit"));
+    }
+
+    /**
+     * Makes this thread's transaction take its connection now, if it uses a data source. Object-relational mappers and
+     * lazy proxies would wait for the first statement, which may follow the atomic method.
+     */
     void take(DataSource source) {
         try {
-            if ((boolean) hasResource.invoke((Object) source)) {
-                Connection connection = (Connection) getConnection.invoke(source);
-                releaseConnection.invoke(connection, source);
+            for (Object key : ((Map<?, ?>) call(resources)).keySet().toArray()) {
+                if (key instanceof DataSource bound && leadsTo(bound, source)) {
+                    Connection connection = (Connection) getConnection.invoke(bound);
+                    try {
+                        if (bound != source) {
+                            var unused = connection.getMetaData();
+                        }
+                    } finally {
+                        releaseConnection.invoke(connection, bound);
+                    }
+                }
             }
         } catch (RuntimeException | Error failure) {
             throw failure;
-        } catch (Throwable impossible) {
-            throw new IllegalStateException(impossible);
+        } catch (Throwable unavailable) {
+            throw new StoreException(
+                    "An atomic method was not called, because the surrounding transaction got no connection: "
+                            + unavailable.getMessage() + ". Roll it back, and begin again.",
+                    unavailable);
+        }
+    }
+
+    private static boolean leadsTo(DataSource bound, DataSource source) {
+        try {
+            return bound == source
+                    || (bound.isWrapperFor(source.getClass()) && bound.unwrap(source.getClass()) == source);
+        } catch (SQLException | RuntimeException noTarget) {
+            return false;
         }
     }
 }

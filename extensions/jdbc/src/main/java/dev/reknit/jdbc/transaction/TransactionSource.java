@@ -11,7 +11,9 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.Decider;
 import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.OuterTransaction;
+import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.lock.LeaseRegistry;
+import dev.reknit.runtime.state.PoolOrder;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.time.Clock;
 import java.io.IOException;
@@ -43,9 +45,12 @@ public final class TransactionSource {
     private final DecisionTables tables;
     private final Deciders deciders;
     private final Registry registry;
+    private final PoolOrder pools;
     private final int commitTimeoutMillis;
     private final Map<String, Decisions> searched = new ConcurrentHashMap<>();
     private final @Nullable SpringConnections spring = SpringConnections.find();
+    private final ConnectionOrder order;
+    private final ForeignTransactions foreign;
 
     /** Connections on which a thread has begun a transaction by itself, the latest first. */
     private final ThreadLocal<Deque<JoinedConnection>> begun = ThreadLocal.withInitial(ArrayDeque::new);
@@ -53,6 +58,7 @@ public final class TransactionSource {
     /** Whether connections come with auto-commit off. */
     private volatile boolean beginsTransactions;
 
+    /** Set if this data source stores the decisions of a Jakarta manager's transactions. */
     private volatile @Nullable Coordinator coordinator;
 
     /** @param facade the data source as the application knows it */
@@ -64,8 +70,11 @@ public final class TransactionSource {
         this.environment = environment;
         this.deciders = Deciders.of(environment);
         this.registry = Registry.of(environment);
+        this.pools = PoolOrder.of(environment);
         this.commitTimeoutMillis = settings.commitTimeoutMillis();
         this.tables = new DecisionTables(this, settings.createsTables());
+        this.order = new ConnectionOrder(this, target);
+        this.foreign = new ForeignTransactions(target, spring);
     }
 
     /** The sources of one environment, the latest first. */
@@ -84,12 +93,14 @@ public final class TransactionSource {
     public void register() {
         deciders.add(new Transactions());
         LeaseRegistry.of(environment).watch(this::atEnd);
+        pools.add(order);
         registry.sources().add(0, this);
     }
 
     /** Removes it from {@link #all}, because its pool closes. */
     public void retire() {
         registry.sources().remove(this);
+        pools.remove(order);
     }
 
     public boolean belongsTo(Environment other) {
@@ -125,6 +136,13 @@ public final class TransactionSource {
                         "An atomic method was not called, because it cannot join the surrounding transaction: "
                                 + broken.getMessage() + ". If the connection is broken, close it and begin again.",
                         broken);
+            }
+        }
+
+        @Override
+        public void rejectForeignTransaction(Site method) {
+            if (registry.sources().contains(TransactionSource.this)) {
+                foreign.reject(method, coordinator() != null);
             }
         }
 
@@ -184,9 +202,9 @@ public final class TransactionSource {
 
     /** Runs work on a second connection, outside of the transaction of this thread. */
     public <T> T outside(Sql.Work<T> work) throws SQLException {
-        Coordinator manager = coordinator;
+        Coordinator manager = coordinator();
         if (manager != null) {
-            return manager.outside(work);
+            return manager.outside(this, work);
         }
         if (HikariOverflow.supports(target)) { // It has no tenants, and this works even if it is exhausted.
             try (Database database = Decisions.borrow(target, commitTimeoutMillis)) {
@@ -206,6 +224,24 @@ public final class TransactionSource {
                     this + " has a transaction manager already. Create its JakartaTransactions once");
         }
         coordinator = manager;
+    }
+
+    /** Returns its own Jakarta manager, or else that of another data source; null if there is none. */
+    @Nullable
+    Coordinator coordinator() {
+        Coordinator found = coordinator;
+        for (TransactionSource each : registry.sources()) {
+            found = found == null ? each.coordinator : found;
+        }
+        return found;
+    }
+
+    ConnectionOrder order() {
+        return order;
+    }
+
+    ForeignTransactions foreign() {
+        return foreign;
     }
 
     public DataSource target() {
@@ -233,25 +269,30 @@ public final class TransactionSource {
         }
     }
 
-    /** This thread has begun a transaction. */
+    /** This thread has turned auto-commit off on a connection. */
     void begun(JoinedConnection by) {
         begun.get().push(by);
     }
 
-    /** It has ended it, and will not begin another one. */
+    /** This thread will begin no further transaction on a connection. */
     void ended(JoinedConnection by) {
         begun.get().remove(by);
     }
 
     /** Returns a connection as the application gets it. */
     public Connection getConnection() throws SQLException {
-        return open(target::getConnection);
+        return open(target::getConnection, () -> order.open(null));
     }
 
+    /** As {@link #getConnection}, for another user of the database. */
     public Connection open(JoinedConnection.Opener opener) throws SQLException {
-        Coordinator manager = coordinator;
-        Connection managed = manager == null ? null : manager.connection(opener);
-        return managed != null ? managed : JoinedConnection.open(this, opener);
+        return open(opener, () -> order.open(opener));
+    }
+
+    private Connection open(JoinedConnection.Opener direct, JoinedConnection.Opener ordered) throws SQLException {
+        Coordinator manager = coordinator();
+        Connection managed = manager == null ? null : manager.connection(this, direct);
+        return managed != null ? managed : JoinedConnection.open(this, ordered);
     }
 
     @Override

@@ -12,12 +12,15 @@ import io.agroal.narayana.NarayanaTransactionIntegration;
 import jakarta.transaction.TransactionManager;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcDataSource;
+import org.postgresql.xa.PGXADataSource;
 
 /** A real transaction manager, without files and ports, and Agroal to enlist connections with it. */
 final class Narayana {
@@ -57,6 +60,22 @@ final class Narayana {
                                     MANAGER, new TransactionSynchronizationRegistryImple()))
                             .connectionFactoryConfiguration(factory -> factory.connectionProviderClass(Driver.class)
                                     .jdbcUrl(url))));
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Returns a pool of XA connections to H2 or PostgreSQL. */
+    static AgroalDataSource xa(String url, int size) {
+        Class<?> driver = url.startsWith("jdbc:h2:") ? JdbcDataSource.class : PGXADataSource.class;
+        try {
+            return AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
+                    .connectionPoolConfiguration(pool -> pool.maxSize(size)
+                            .acquisitionTimeout(Duration.ofSeconds(30))
+                            .transactionIntegration(new NarayanaTransactionIntegration(
+                                    MANAGER, new TransactionSynchronizationRegistryImple()))
+                            .connectionFactoryConfiguration(factory ->
+                                    factory.connectionProviderClass(driver).jdbcUrl(url))));
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }

@@ -27,7 +27,7 @@ class PostgresTransactionsTest {
     @BeforeAll
     static void start() throws Exception {
         assumeTrue(PostgresServer.isExpected());
-        server = new PostgresServer();
+        server = new PostgresServer("max_prepared_transactions=8");
     }
 
     @AfterAll
@@ -50,6 +50,27 @@ class PostgresTransactionsTest {
         @Override
         protected PostgresServer server() {
             return server;
+        }
+    }
+
+    @Nested
+    class SeveralResources extends SeveralResourcesTest {
+        @Override
+        String newUrl() {
+            return server.newSchemaUrl();
+        }
+
+        @Override
+        boolean abortsOnFailure() {
+            return true;
+        }
+    }
+
+    @Nested
+    class SmallPool extends ConnectionOrderTest {
+        @Override
+        String newUrl() {
+            return server.newSchemaUrl();
         }
     }
 

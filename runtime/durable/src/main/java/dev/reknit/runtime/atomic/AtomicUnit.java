@@ -65,7 +65,7 @@ public final class AtomicUnit extends HeldLocks {
      *
      * @param site the method
      * @param meters of the method
-     * @param objects finds at the end which objects were changed, and has what saves them {@link #join}
+     * @param objects finds at the end which objects were changed, and has what saves them {@link #enlist}
      * @hidden Internal; not part of the API.
      */
     public AtomicUnit(Site site, AtomicMeters meters, BiConsumer<AtomicUnit, UndoLog> objects) {
@@ -80,12 +80,25 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Adds a participant, unless an equal one has joined.
+     * Adds a participant of the application, unless an equal one has joined.
      *
      * @return the one that takes part: this one or its equal
+     * @deprecated Recovery cannot ask it for an outcome, so a crash can leave the objects in doubt until an operator
+     *     resolves them. Enlist an {@code XAResource} in a Jakarta transaction instead.
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public <P extends Participant> P join(P participant) {
+        return enlist(participant);
+    }
+
+    /**
+     * Adds a store, unless an equal participant has joined. Returns the one that takes part.
+     *
+     * @hidden Internal; not part of the API.
      */
     @SuppressWarnings("unchecked") // Its equal is of the same class.
-    public <P extends Participant> P join(P participant) {
+    public <P extends Participant> P enlist(P participant) {
         for (Participant each : participants) {
             if (each.equals(participant)) {
                 return (P) each;

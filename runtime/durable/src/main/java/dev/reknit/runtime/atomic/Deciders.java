@@ -1,6 +1,7 @@
 package dev.reknit.runtime.atomic;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.store.StoreException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -15,6 +16,9 @@ public final class Deciders {
     /** How the names of transactions begin, and those of stores do not. */
     public static final String PREFIX = "transaction in ";
 
+    /** Precedes the name of an application's own participant in the journal, so that it is not taken for a store. */
+    public static final String CUSTOM_PREFIX = "custom participant ";
+
     private final List<Source> all = new CopyOnWriteArrayList<>();
 
     /**
@@ -26,6 +30,9 @@ public final class Deciders {
         /** As {@link Decider#current}. */
         @Nullable
         OuterTransaction current();
+
+        /** Throws if this thread is in a transaction that an atomic method cannot join. No source has one that it can. */
+        default void rejectForeignTransaction(Site method) {}
 
         /**
          * Returns the database that {@linkplain Decider#knows knows} a name; null if it has none.
@@ -81,6 +88,21 @@ public final class Deciders {
             first = first == null ? current : first;
         }
         return first;
+    }
+
+    /**
+     * As {@link #current}, for an atomic method that is about to be called.
+     *
+     * @throws dev.reknit.RefusedCallException if this thread is in a transaction that the method cannot join
+     */
+    public @Nullable OuterTransaction surrounding(Site method) {
+        OuterTransaction current = current();
+        if (current == null) {
+            for (Source each : all) {
+                each.rejectForeignTransaction(method);
+            }
+        }
+        return current;
     }
 
     /**

@@ -6,13 +6,13 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.RolledBackException;
 import dev.reknit.runtime.durable.commit.TransactionUnit;
 import dev.reknit.runtime.durable.commit.UnitChanges;
-import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.journal.WorkflowBody;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.lock.TransactionWatch;
 import dev.reknit.runtime.metrics.AtomicMeters;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.CopyRules;
+import dev.reknit.runtime.state.PoolOrder;
 import dev.reknit.runtime.state.Scope;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
@@ -60,6 +60,9 @@ public final class AtomicGate {
     /** Those of the environment that was the last to call it. */
     private volatile @Nullable AtomicCalls calls;
 
+    /** Whether a call with a transaction of its own has committed, and so has shown which pools the method needs. */
+    private volatile boolean hasReturned;
+
     private AtomicGate(CheckpointGate gate) {
         this.gate = gate;
     }
@@ -91,17 +94,24 @@ public final class AtomicGate {
         unit.enter();
         long began = timedFor == 0 ? 0 : Environment.current().clock().nanoTime();
         try {
-            return new AtomicCall(gate.open(self, arguments, unit), unit, gate.site(), meters, timedFor, began);
+            Scope scope = PoolOrder.isUsed() ? openAfterPools(self, arguments, unit) : gate.open(self, arguments, unit);
+            return new AtomicCall(scope, unit, this, meters, timedFor, began);
         } catch (Throwable refused) {
+            unit.takeBack(); // Locking a shared object may have begun a transaction.
             meters.rolledBack();
             throw refused;
         }
     }
 
+    private Scope openAfterPools(@Nullable Object self, @Nullable Object @Nullable [] arguments, AtomicUnit unit) {
+        PoolOrder.Call call = hasReturned ? PoolOrder.Call.ATOMIC : PoolOrder.Call.FIRST_ATOMIC;
+        return PoolOrder.open(gate.site(), call, () -> gate.open(self, arguments, unit));
+    }
+
     private AtomicCall openPart(@Nullable Object self, @Nullable Object @Nullable [] arguments, AtomicUnit around) {
         around.enter();
         try {
-            return new AtomicCall(gate.open(self, arguments, around), around, gate.site(), null, 0, 0);
+            return new AtomicCall(gate.open(self, arguments, around), around, this, null, 0, 0);
         } catch (Throwable refused) {
             around.leave();
             throw refused;
@@ -123,7 +133,7 @@ public final class AtomicGate {
     public static final class AtomicCall {
         private final Scope scope;
         private final AtomicUnit unit;
-        private final Site site;
+        private final AtomicGate method;
 
         /** Null if it is within another call, or within a transaction, which ends the unit. */
         private final @Nullable AtomicMeters meters;
@@ -135,10 +145,15 @@ public final class AtomicGate {
         private final long outerChangesBefore;
 
         private AtomicCall(
-                Scope scope, AtomicUnit unit, Site site, @Nullable AtomicMeters meters, int timedFor, long began) {
+                Scope scope,
+                AtomicUnit unit,
+                AtomicGate method,
+                @Nullable AtomicMeters meters,
+                int timedFor,
+                long began) {
             this.scope = scope;
             this.unit = unit;
-            this.site = site;
+            this.method = method;
             this.meters = meters;
             this.timedFor = timedFor;
             this.began = began;
@@ -165,7 +180,7 @@ public final class AtomicGate {
                 if (unit.rollBackStatements(outerChangesBefore)) {
                     scope.failed(failure);
                 } else {
-                    unit.failedHalfway(site);
+                    unit.failedHalfway(method.gate.site());
                     scope.succeeded();
                 }
             } finally {
@@ -209,6 +224,9 @@ public final class AtomicGate {
                 TransactionUnit.end(unit, meters, () -> scope.succeeded(result, unit));
             } catch (RolledBackException asTheProgramWanted) {
                 return;
+            }
+            if (!method.hasReturned) {
+                method.hasReturned = true;
             }
             if (timedFor > 0) {
                 meters.took(Environment.current().clock().nanoTime() - began, timedFor);

@@ -8,6 +8,7 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import java.lang.invoke.MethodHandles;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +81,8 @@ public final class CheckpointGate {
                 withArguments,
                 Answer.JOURNALED,
                 Long.MAX_VALUE,
-                new CaptureLayouts(lookup)));
+                new CaptureLayouts(lookup),
+                new AtomicBoolean()));
         return gate;
     }
 
@@ -99,7 +101,15 @@ public final class CheckpointGate {
         if (known == null) {
             known = link();
         }
-        return known.isEmpty() || self == null ? Scope.UNGUARDED : LogScope.open(known.get(), self, arguments);
+        if (known.isEmpty() || self == null) {
+            return Scope.UNGUARDED;
+        }
+        CheckpointPlan plan = known.get();
+        return plan.usesPool().get() ? openAfterPools(plan, self, arguments) : LogScope.open(plan, self, arguments);
+    }
+
+    private static Scope openAfterPools(CheckpointPlan plan, Object self, @Nullable Object @Nullable [] arguments) {
+        return PoolOrder.open(plan.site(), PoolOrder.Call.OTHER, () -> LogScope.open(plan, self, arguments));
     }
 
     /**

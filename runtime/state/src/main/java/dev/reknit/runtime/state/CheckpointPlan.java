@@ -14,10 +14,11 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.time.Nanos;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Modifier;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resolved settings of a checkpointed method. Immutable.
+ * The resolved settings of a checkpointed method. Thread-safe.
  *
  * <p>A result that {@code @Retry(on = ...)} or {@code @Redundant(accept = ...)} rejects also causes a rollback, so that
  * the next attempt starts from the same state as the first.
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param arguments whether the arguments are rolled back as well
  * @param answer the durability that a normal return requires
  * @param lockNanos how long an atomic method waits for the lock of an object
+ * @param usesPool set once a call has asked a pool of the {@link PoolOrder} for a connection
  */
 record CheckpointPlan(
         GuardedMethod method,
@@ -35,7 +37,8 @@ record CheckpointPlan(
         boolean arguments,
         Answer answer,
         long lockNanos,
-        CaptureLayouts layouts) {
+        CaptureLayouts layouts,
+        AtomicBoolean usesPool) {
     /**
      * Reads the annotations. An atomic or journaled call is rolled back for every exception, regardless of its caller.
      *
@@ -53,7 +56,8 @@ record CheckpointPlan(
                     atomic.arguments(),
                     Answer.SAFE,
                     Nanos.of(atomic.lockTimeout(), atomic.lockTimeoutUnit()),
-                    new CaptureLayouts(lookup));
+                    new CaptureLayouts(lookup),
+                    new AtomicBoolean());
         }
         boolean journaled = method.annotation(Journaled.class) != null;
         Checkpointed checkpointed = journaled
@@ -73,7 +77,8 @@ record CheckpointPlan(
                 checkpointed.arguments(),
                 journaled ? Answer.JOURNALED : answer(method),
                 Long.MAX_VALUE,
-                new CaptureLayouts(lookup));
+                new CaptureLayouts(lookup),
+                new AtomicBoolean());
     }
 
     private static Answer answer(GuardedMethod method) {

@@ -751,6 +751,12 @@ final class LogScope extends Scope {
         }
     }
 
+    /** Returns null while the scope is closed. */
+    @Nullable
+    CheckpointPlan plan() {
+        return plan;
+    }
+
     boolean isOf(Keeper keeper) {
         return lock != null && lock.keeper() == keeper;
     }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.store;
 
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
@@ -35,6 +36,15 @@ public final class FolderStoreProvider implements StoreProvider {
         refuseMembers(settings);
         FolderStoreSettings form = FolderStoreSettings.of(settings);
         return FolderStore.openConfigured(DiskFolder.open(folder(settings)), form, settings);
+    }
+
+    @Override
+    public boolean exists(StoreSettings settings) {
+        try {
+            return StoreLayout.isStore(folder(settings));
+        } catch (IOException e) {
+            throw new StoreException("Cannot read the store in " + folder(settings) + ": " + e + ".", e);
+        }
     }
 
     @Override

@@ -30,6 +30,15 @@ public interface StoreProvider {
     Store open(StoreSettings settings);
 
     /**
+     * Returns false if {@link #open} would create the store. Recovery asks this before it looks up a decision there.
+     *
+     * @throws StoreException if that cannot be determined
+     */
+    default boolean exists(StoreSettings settings) {
+        return true;
+    }
+
+    /**
      * Opens a store that several processes use together.
      *
      * @return null if it is configured for one process at a time

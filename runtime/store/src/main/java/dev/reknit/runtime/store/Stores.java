@@ -80,7 +80,24 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      */
     public synchronized Store named(String name, @Nullable ClassLoader loader) {
         Store known = open.get(name);
-        return known != null ? known : add(name, opened(name, loader));
+        return known != null ? known : add(name, opened(name, prepared(name, loader)));
+    }
+
+    /**
+     * Opens a store as {@link #named(String, ClassLoader)} does, but never creates it.
+     *
+     * @return false if it does not exist
+     * @hidden Internal; not part of the API.
+     */
+    public synchronized boolean openIfExists(String name, @Nullable ClassLoader loader) {
+        if (!open.containsKey(name)) {
+            Opening opening = prepared(name, loader);
+            if (!opening.provider.exists(opening.settings)) {
+                return false;
+            }
+            add(name, opened(name, opening));
+        }
+        return true;
     }
 
     /**
@@ -251,7 +268,10 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return provider;
     }
 
-    private Store opened(String name, @Nullable ClassLoader loader) {
+    /** A store that is about to be opened, with valid settings. */
+    private record Opening(StoreProvider provider, StoreSettings settings, OnFailure onFailure) {}
+
+    private Opening prepared(String name, @Nullable ClassLoader loader) {
         Map<String, StoreProvider> providers = providers(loader);
         StoreSettings settings = settingsToOpen(name, providers, loader);
         StoreProvider provider = provider(providers, settings);
@@ -263,6 +283,13 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         providers.values().forEach(each -> each.reportIgnored(settings, environment));
         decorators(settings).forEach(each -> each.validate(settings));
         decorators(settings).forEach(each -> each.prepare(settings, environment));
+        return new Opening(provider, settings, onFailure);
+    }
+
+    private Store opened(String name, Opening opening) {
+        StoreProvider provider = opening.provider;
+        StoreSettings settings = opening.settings;
+        OnFailure onFailure = opening.onFailure;
         try {
             return new NamedStore(name, decorated(provider.open(settings), settings), onFailure, environment);
         } catch (StoreLockedException | StoreCorruptException neverInMemory) {

@@ -44,10 +44,10 @@ public final class SharedUnits {
     /**
      * Resolves all units that are in doubt.
      *
-     * @param others opens a store by its name
-     * @throws dev.reknit.runtime.store.StoreException if a deciding store cannot be opened
+     * @param others opens a store by its name; returns null if it does not exist
+     * @throws dev.reknit.runtime.store.StoreException if a decider cannot be asked; the unit stays in doubt
      */
-    public void settle(Function<String, StoreContext> others) {
+    public void settle(Function<String, @Nullable StoreContext> others) {
         Deciders deciders = Deciders.of(Environment.current());
         if (!index.inDoubt().isEmpty()) {
             settle(others, deciders);
@@ -66,7 +66,7 @@ public final class SharedUnits {
         }
     }
 
-    private void settle(Function<String, StoreContext> others, Deciders deciders) {
+    private void settle(Function<String, @Nullable StoreContext> others, Deciders deciders) {
         RecoveredMeters counted = new RecoveredMeters(Environment.current().metrics(), name);
         meters = counted;
         for (UnitRecord each : index.inDoubt()) {
@@ -74,11 +74,30 @@ public final class SharedUnits {
             Decider outside = deciders.find(decides);
             boolean isKept = outside != null
                     ? outside.isKept(each.id())
-                    : others.apply(decides).index().units().isDecided(each.id());
+                    : decidingStore(each, others).index().units().isDecided(each.id());
             append(each.as(isKept ? Kind.FINISHED : Kind.DROPPED), Durability.SYNC);
             counted.settled(isKept);
             Environment.current().publish(new AtomicEvent.Settled(name, each.method(), decides, isKept));
         }
+    }
+
+    /** A missing decision means rollback only in the store that would have it. A new store would invent that outcome. */
+    private StoreContext decidingStore(UnitRecord unit, Function<String, @Nullable StoreContext> others) {
+        String decides = unit.stores().get(0);
+        boolean isCustom = decides.startsWith(Deciders.CUSTOM_PREFIX);
+        StoreContext found = isCustom ? null : others.apply(decides);
+        if (found != null) {
+            return found;
+        }
+        String reason = isCustom
+                ? "the " + decides + " has decided it, and cannot be asked. Look up the outcome there"
+                : decides + " has decided it, but no store of that name exists. Configure or bind that store first. If"
+                        + " it is lost, or was a custom participant, look up the outcome yourself";
+        throw new StoreException(
+                "Store " + name + " cannot be opened, because transaction " + unit.id() + " of " + unit.method()
+                        + " is in doubt: " + reason + ". Then run reknit in-doubt on this store, with --commit "
+                        + unit.id() + " or --rollback " + unit.id() + ".",
+                null);
     }
 
     private void append(UnitRecord record, Durability durability) {

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.commit;
 import dev.reknit.Durability;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.LogParticipant;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
@@ -69,7 +70,8 @@ final class StoreParticipant implements LogParticipant {
         if (!(decides instanceof OuterTransaction)) {
             checkNotShared(unit);
         }
-        write(unit, Kind.PREPARED, List.of(decides.name()));
+        boolean isCustom = !(decides instanceof OuterTransaction || decides instanceof LogParticipant);
+        write(unit, Kind.PREPARED, List.of((isCustom ? Deciders.CUSTOM_PREFIX : "") + decides.name()));
     }
 
     @Override

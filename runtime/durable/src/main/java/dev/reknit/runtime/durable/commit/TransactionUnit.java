@@ -9,6 +9,7 @@ import dev.reknit.runtime.atomic.RolledBackException;
 import dev.reknit.runtime.event.AtomicEvent;
 import dev.reknit.runtime.metrics.AtomicMeters;
 import dev.reknit.runtime.state.CheckpointGate;
+import dev.reknit.runtime.state.PoolOrder;
 import dev.reknit.runtime.state.Scope;
 import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +40,12 @@ public final class TransactionUnit implements PendingUnit {
      * @param meters of that method
      */
     public static @Nullable AtomicUnit begin(CheckpointGate gate, AtomicMeters meters) {
-        OuterTransaction transaction = Deciders.of(Environment.current()).current();
+        OuterTransaction transaction = Deciders.of(Environment.current()).surrounding(gate.site());
         if (transaction == null) {
             return null;
         }
         AtomicUnit unit = new AtomicUnit(gate.site(), meters, UnitChanges::join);
-        Scope scope = gate.open(null, null, unit);
+        Scope scope = PoolOrder.open(gate.site(), PoolOrder.Call.OTHER, () -> gate.open(null, null, unit));
         UndoLog log = scope.log();
         if (log == null) {
             return null;

@@ -94,7 +94,7 @@ public final class UnitChanges implements ChangedObjects {
             throw new IllegalStateException(
                     unit + " was rolled back: it has changed " + object + ", which is not saved: " + object.ending());
         }
-        unit.join(new StoreParticipant(object.store())).add(target);
+        unit.enlist(new StoreParticipant(object.store())).add(target);
     }
 
     /** An object whose change was missed takes no part in the commit. One with older unsaved changes is verified later. */
@@ -160,7 +160,7 @@ public final class UnitChanges implements ChangedObjects {
                     && each.object().isReady()
                     && !each.object().store().isOfOneObject()
                     && each.unsaved().pending().mayHaveNewParts()) {
-                unit.join(new StoreParticipant(each.object().store())).add(target);
+                unit.enlist(new StoreParticipant(each.object().store())).add(target);
             }
         }
     }

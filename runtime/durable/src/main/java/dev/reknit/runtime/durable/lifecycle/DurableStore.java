@@ -28,6 +28,7 @@ import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFailedException;
+import dev.reknit.runtime.store.Stores;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -144,7 +145,9 @@ public final class DurableStore {
      * @throws StoreException if one of them cannot be opened
      */
     public void resolveInDoubt(@Nullable ClassLoader loader) {
-        units.settle(other -> others.open(other, loader).context());
+        Stores stores = Stores.of(context.environment());
+        units.settle(other ->
+                stores.openIfExists(other, loader) ? others.open(other, loader).context() : null);
     }
 
     /** Lets the extensions delay a thread that is about to add an object or a tombstone to the index. */

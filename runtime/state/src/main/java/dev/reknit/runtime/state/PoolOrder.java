@@ -1,0 +1,108 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.Site;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Orders connection pools before object locks. A transaction holds its connection while it waits for an object. A call
+ * that held the object while it waited for a connection would deadlock with a pool full of such transactions. So an
+ * outermost call reserves its connections before its first lock. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class PoolOrder {
+    /** Whether any environment has a pool. Until then, calls skip the lookup. */
+    private static volatile boolean isUsed;
+
+    private final List<Pool> pools = new CopyOnWriteArrayList<>();
+
+    /**
+     * The kinds of outermost calls.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public enum Call {
+        /** A checkpointed or journaled call, or the first atomic call in a surrounding transaction. */
+        OTHER,
+        /** An atomic call that begins its own transaction. */
+        ATOMIC,
+        /** The same for a method that has never returned, so that nothing is known of the pools that it needs. */
+        FIRST_ATOMIC
+    }
+
+    /**
+     * A connection pool.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public interface Pool {
+        /**
+         * Reserves a connection for this thread's call, if that may need one. A failure of the pool is not thrown.
+         *
+         * @return a task that returns the connection unless the call has used it; null if nothing was reserved
+         */
+        @Nullable
+        Runnable reserve(Site method, Call call);
+    }
+
+    private PoolOrder() {}
+
+    /** Returns the order of an environment. */
+    public static PoolOrder of(Environment environment) {
+        return environment.part(PoolOrder.class, unused -> new PoolOrder());
+    }
+
+    /** Adds a pool, which comes after all earlier ones. */
+    public void add(Pool pool) {
+        pools.add(pool);
+        isUsed = true;
+    }
+
+    /** Removes a pool that closes. */
+    public void remove(Pool pool) {
+        pools.remove(pool);
+    }
+
+    /** Returns false if no call has to reserve anything. */
+    public static boolean isUsed() {
+        return isUsed;
+    }
+
+    /** Records that this thread's outermost call needs a connection, and returns its method; null outside of calls. */
+    public static @Nullable Site noteUse() {
+        CheckpointPlan plan =
+                UndoLog.isOutside() ? null : UndoLog.ofThread().scope(0).plan();
+        if (plan == null) {
+            return null;
+        }
+        plan.usesPool().set(true);
+        return plan.site();
+    }
+
+    /** Opens the scope of a call. If it is the outermost, reserves its connections first, until the scope ends. */
+    public static Scope open(Site method, Call call, Supplier<Scope> opener) {
+        if (!UndoLog.isOutside()) {
+            return opener.get();
+        }
+        List<Runnable> releases = new ArrayList<>(1);
+        UndoLog log = null;
+        try {
+            for (Pool each : of(Environment.current()).pools) {
+                Runnable release = each.reserve(method, call);
+                if (release != null) {
+                    releases.add(release);
+                }
+            }
+            Scope scope = opener.get();
+            log = scope.log();
+            return scope;
+        } finally {
+            releases.forEach(log == null ? Runnable::run : log::afterwards);
+        }
+    }
+}
