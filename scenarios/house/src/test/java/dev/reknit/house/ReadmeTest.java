@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The README's examples are the project that the tests of the Maven plugin build and run. */
+/** The README's Maven project is the one that the plugin's tests build and run. The agent's tests run its first example. */
 class ReadmeTest {
     private static final Pattern BLOCK = Pattern.compile("```(?:xml|java)\\n(.*?)```", Pattern.DOTALL);
     private static final String PROJECT = "maven-plugin/src/it/readme/";
@@ -20,7 +20,6 @@ class ReadmeTest {
                 .map(each -> each.group(1))
                 .toList();
         assertThat(examples).hasSize(4);
-        assertThat(examples.get(0)).isEqualTo(read(PROJECT + "src/main/java/Account.java"));
         assertThat(examples.get(1).replace("0.1.0-SNAPSHOT", "@project.version@"))
                 .isEqualTo(read(PROJECT + "pom.xml"));
         assertThat(examples.get(2)).isEqualTo(read(PROJECT + "src/main/java/Visits.java"));
