@@ -81,11 +81,11 @@ public enum ClusterCode implements Condition {
             "member computes another outcome than the recorded one, which applies",
             "class",
             "give all members the same code and settings"),
-    CLUSTER_REPLAY_UNVERIFIED(
+    CLUSTER_OUTCOME_UNAVAILABLE(
             ERROR,
-            "calls replayed with other code or settings, no member has their outcome",
-            "object from",
-            "if the update has changed the behavior of a journaled method, check the object"),
+            "object stopped, no reachable member has the recorded outcome of a call",
+            "object entry",
+            "start the members that are down, or one with the former code and settings"),
     CLUSTER_RATIS_UNTESTED(
             WARN,
             "Apache Ratis has a version that Reknit was not tested with",

@@ -136,7 +136,8 @@ final class ClusterStore implements ReplicatedStore {
         membership.answer(service);
         comparison.answer(service);
         outcomes.answer(service);
-        transfers.answer(service);
+        transfers.answer(service, compaction::compact);
+        pending.proposeBy(outcomes::propose);
         clock.answer(service);
         former.answer(service);
         erasure.answer(service);

@@ -138,7 +138,7 @@ class DegradedClusterTest {
         var unused = Waiting.beside(() -> cluster.object("a").slowly("bolt"));
         c.await(ClusterCode.CLUSTER_MEMBER_STALLED);
         assertThat(c.cluster().isHealthy() || c.cluster().isReady()).isFalse();
-        assertThat(c.cluster().getProblem()).contains("applied no entry");
+        assertThat(c.cluster().getProblem()).contains("has not returned", "skipEntries");
 
         Pace.go();
         c.awaitReady();

@@ -2,23 +2,18 @@ package dev.reknit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import dev.reknit.cluster.internal.protocol.RecordedOutcome;
-import dev.reknit.cluster.internal.state.ReplicatedState;
-import dev.reknit.cluster.internal.state.Trials;
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.runtime.store.ReplicatedStore.Replica;
-import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
-import dev.reknit.runtime.store.SharedStore.Member;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members whose settings or code differ, as during a rolling update. Member c has another {@code Postage}. */
@@ -55,23 +51,18 @@ class DifferingMembersTest {
     }
 
     private List<Bills> withFees(boolean large, int... fees) throws Exception {
+        return withFees("Billing", large, fees);
+    }
+
+    private List<Bills> withFees(String type, boolean large, int... fees) throws Exception {
         List<Bills> all = new ArrayList<>();
         for (int i = 0; i < fees.length; i++) {
-            all.add(cluster.member(TestCluster.NAMES.get(i)).bills("Billing", key, fees[i]));
+            all.add(cluster.member(TestCluster.NAMES.get(i)).bills(type, key, fees[i]));
         }
         if (large) {
             all.get(0).inflate();
         }
         return all;
-    }
-
-    private Member object() throws Exception {
-        return new Member(a.type("Billing").getName(), key);
-    }
-
-    private long decisionsVersion() throws Exception {
-        ReplicatedState state = a.store().state();
-        return state.get(state.find(object()), each -> each.decisions().version());
     }
 
     @ParameterizedTest(name = "large: {0}")
@@ -131,53 +122,72 @@ class DifferingMembersTest {
         assertThat(all).extracting(Bills::billed).containsOnly(totals.get(24));
     }
 
+    @ParameterizedTest(name = "{0}, large: {1}")
+    @CsvSource({
+        "InStaticArray,false",
+        "InStaticArray,true",
+        "InOtherClass,false",
+        "InOtherClass,true",
+        "InUnsavedField,false",
+        "InUnsavedField,true"
+    })
+    void settingOutsideOfTheState_givesAllMembersTheCallersResult(String place, boolean large) throws Exception {
+        List<Bills> all = withFees("Tariffs$" + place, large, 2, 2, 3);
+
+        for (Bills each : all) {
+            long total = each.bill(1000);
+            assertThat(all).extracting(Bills::billed).containsOnly(total);
+        }
+        assertThat(all.get(0).billed()).isEqualTo(3070);
+    }
+
     @Test
-    void harmlessDifferenceInALargeObject_isRecordedAsAHashOfTheChanges() throws Exception {
-        List<Bills> all = withFees(true, 1000, 1001, 1002);
+    void harmlessDifferenceInALargeObject_overrulesNoMember() throws Exception {
+        List<Bills> all = withFees("Billing$Harmless", true, 1000, 1001, 1002);
+
         assertThat(all).extracting(each -> each.bill(100)).containsExactly(102L, 204L, 306L);
+
         assertThat(all).extracting(Bills::billed).containsOnly(306L);
-        List<RecordedOutcome> proposed = new ArrayList<>();
-        ReplicatedState state = a.store().state();
-        Replica inA = a.store().replica(object());
-        List<TimedCall> calls = new ArrayList<>();
-        inA.exclusively(
-                () -> { // The instance cannot fold the next call into its state meanwhile.
-                    Waiting.beside(() -> all.get(1).bill(100)).join();
-                    assertDoesNotThrow(() ->
-                            Waiting.until(() -> state.view(state.find(object())).lastIndex() >= lastIndex(b)));
-                    List<TimedCall> later =
-                            state.view(state.find(inA.member())).saved().later();
-                    calls.add(later.get(later.size() - 1));
-                });
-        assertThat(all).extracting(Bills::billed).containsOnly(408L);
-        for (TestMember each : List.of(a, b, c)) {
-            proposed.add(Trials.propose(each.store().replica(object()), calls, 0, false)
-                    .outcome());
+        assertThat(overruled("Harmless")).isEmpty();
+    }
+
+    private List<String> overruled(String type) {
+        return Stream.of(a, b, c)
+                .flatMap(each -> each.events(ClusterCode.CLUSTER_OUTCOME_DIFFERS).stream())
+                .map(Object::toString)
+                .filter(each -> each.contains(type))
+                .toList();
+    }
+
+    /** Member b loads the state before some calls, and so has other collections and object numbers than member a. */
+    @Test
+    void effectsOnALargeObject_differExactlyIfTheSettingDoes() throws Exception {
+        long seed = Long.getLong("reknit.seed", 1);
+        Random random = new Random(seed);
+        Entries evolved = a.make(Entries.class, "Ledger", key);
+        Entries loaded = b.make(Entries.class, "Ledger", key);
+        evolved.fill();
+        for (int call = 0; call < Entries.OPERATIONS * (Boolean.getBoolean("reknit.slow") ? 40 : 4); call++) {
+            if (random.nextInt(3) == 0) {
+                Checkpoints.release(loaded);
+                loaded = b.make(Entries.class, "Ledger", key);
+            }
+            try {
+                (random.nextBoolean() ? evolved : loaded).change(call % Entries.OPERATIONS, random.nextInt(1_000));
+            } catch (IllegalArgumentException expected) {
+                assertThat(expected).hasMessage("rolled back");
+            }
+            assertThat(loaded.dump()).isEqualTo(evolved.dump());
+            assertThat(overruled("Ledger"))
+                    .as("operation %d in call %d of seed %d", call % Entries.OPERATIONS, call, seed)
+                    .isEmpty();
         }
 
-        assertThat(proposed).noneMatch(each -> each.hasState() || each.ofState());
-        assertThat(proposed)
-                .extracting(RecordedOutcome::hash)
-                .containsOnly(proposed.get(0).hash());
-        assertThat(proposed).extracting(RecordedOutcome::variant).doesNotHaveDuplicates();
-        assertThat(all).extracting(Bills::billed).containsOnly(408L);
-    }
-
-    private long lastIndex(TestMember member) throws Exception {
-        ReplicatedState state = member.store().state();
-        return state.view(state.find(object())).lastIndex();
-    }
-
-    @Test
-    void membersThatAreAlike_recordNoOutcome() throws Exception {
-        List<Bills> all = withFees(false, 2, 2, 2);
-        all.get(0).bill(100);
-        assertThat(all).extracting(Bills::billed).containsOnly(102L);
-        long version = decisionsVersion();
-
-        assertThat(all).extracting(each -> each.bill(100)).containsExactly(204L, 306L, 408L);
-        assertThat(all).extracting(Bills::billed).containsOnly(408L);
-        assertThat(decisionsVersion()).isEqualTo(version);
+        ((int[]) b.type("Ledger").getField("SETTING").get(null))[0] = 1;
+        for (int operation = 0; operation < Entries.OPERATIONS; operation++) {
+            evolved.change(operation, 1_001 + 2 * operation);
+            assertThat(loaded.dump()).as("operation %d", operation).isEqualTo(evolved.dump());
+        }
     }
 
     @ParameterizedTest(name = "large: {0}")
@@ -190,25 +200,6 @@ class DifferingMembersTest {
 
         assertThat(c.bills("Billing", key, 9).billed()).isEqualTo(2050);
         assertThat(first.billed()).isEqualTo(2050);
-    }
-
-    @Test
-    void differenceInAMutableStaticField_isRepairedFromTheMemberThatAnswered() throws Exception {
-        TestMember leader = cluster.member(a.leader());
-        List<Basket> all = List.of(a.cart(key), b.cart(key), c.cart(key));
-        leader.type("Cart").getField("percent").set(null, 121);
-        try {
-            assertThat(leader.cart(key).add(1000)).isEqualTo(1210);
-        } finally {
-            leader.type("Cart").getField("percent").set(null, 119);
-        }
-
-        for (TestMember each : List.of(a, b, c)) {
-            if (each != leader) {
-                each.awaitEvent("CLUSTER_OBJECT_REPAIRED", key);
-            }
-        }
-        assertThat(all).extracting(Basket::total).containsOnly(1210L);
     }
 
     @Test

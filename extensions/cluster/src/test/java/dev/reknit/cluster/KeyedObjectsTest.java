@@ -174,7 +174,6 @@ class KeyedObjectsTest {
         assertThat(withPercent(c, 107, () -> cart.add(1000))).isEqualTo(1070);
         Checkpoints.release(cart);
         for (TestMember each : List.of(a, b)) {
-            each.awaitEvent("CLUSTER_OBJECT_REPAIRED", "disputed");
             assertThat(each.cart("disputed").total()).isEqualTo(1070);
         }
     }

@@ -47,6 +47,7 @@ class QuorumLossTest {
             cluster.start("b");
             Stock stock = cluster.start("a");
             stock.put("bolt", 1);
+            stock.keep(List.of(), new byte[20_000]); // The log would have a small state after each call.
             Checkpoints.checkpoint(stock);
             stock.put("bolt", 2);
             assertThatThrownBy(() -> stock.take("bolt", 9)).isInstanceOf(IllegalStateException.class);

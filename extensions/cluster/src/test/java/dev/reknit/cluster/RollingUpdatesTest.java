@@ -121,24 +121,23 @@ class RollingUpdatesTest {
     }
 
     @Test
-    void crashOfAllAndAnUpdate_keepsRecordedOutcomes_andReportsTheOthers() throws Exception {
-        restart("c", 3, 10);
-        awaitReady();
-        Waiting.answered(() -> ask("a", "compared", 1));
-        long compared = ask("c", "compared", 1);
-        ask("a", "plain", 1);
+    void crashOfAllAndAnUpdate_givesTheAcknowledgedResult_orIsRejected() throws Exception {
+        Waiting.answered(() -> ask("a", "large", -1));
+        long large = ask("a", "large", 1);
+        long small = ask("a", "small", 1);
         running.values().forEach(MemberProcess::close);
 
-        restart("a", 7, 10);
-        restart("b", 7, 10);
-        Waiting.answered(() -> ask("a", "compared", 0));
-        assertThat(List.of(ask("a", "compared", 0), ask("b", "compared", 0))).containsOnly(compared);
-        assertThat(running.get("b").ask("plain 0")).startsWith("refused").contains("other code or settings", "c=");
+        for (String each : NAMES) {
+            restart(each, 7, 10);
+        }
+        Waiting.answered(() -> ask("a", "small", 0));
+        assertThat(NAMES).extracting(each -> ask(each, "small", 0)).containsOnly(small);
+        assertThat(running.get("b").ask("large 0")).startsWith("refused").contains("settings that it had then");
+        Waiting.until(() -> running.get("b").ask("CLUSTER_OUTCOME_UNAVAILABLE").contains("large"));
 
-        restart("c", 7, 10);
-        Waiting.answered(() -> ask("b", "plain", 0));
-        assertThat(running.get("b").ask("CLUSTER_REPLAY_UNVERIFIED")).contains("plain");
-        assertThat(ask("a", "plain", 0)).isEqualTo(ask("b", "plain", 0));
+        restart("c", 0, 10);
+        Waiting.answered(() -> ask("c", "large", 0));
+        assertThat(NAMES).extracting(each -> ask(each, "large", 0)).containsOnly(large);
     }
 
     private long ask(String member, String key, int amount) {

@@ -2,6 +2,7 @@ package dev.reknit.cluster;
 
 import dev.reknit.cluster.internal.calls.ClusterClock;
 import dev.reknit.cluster.internal.raft.Node;
+import dev.reknit.cluster.internal.state.ReplicatedState;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.Event;
@@ -205,6 +206,10 @@ public final class TestMember implements AutoCloseable {
         } catch (IOException e) {
             throw new AssertionError(e);
         }
+    }
+
+    public ReplicatedState state() {
+        return store().state();
     }
 
     ClusterStore store() {

@@ -278,13 +278,14 @@ class ThreeMembersTest {
         List<Stock> all = inventory(test);
         int leader = TestCluster.NAMES.indexOf(MEMBERS.get(0).leader());
         int follower = (leader + 1) % all.size();
-        all.get(leader).keep(List.of(), new byte[] {1});
-        all.get(follower).keptBytes()[0] = 2; // No array tells of that.
+        all.get(leader)
+                .keep(List.of(), new byte[5_000]); // Too long for the fingerprint of a call that leaves it alone.
+        all.get(follower).keptBytes()[0] = 2; // Nothing detects this write.
         all.get(leader).put("bolt", 1);
 
         assertThat(MEMBERS.get(follower).await(ClusterEvent.Diverged.class).object())
                 .contains(test.getDisplayName());
-        assertThat(all.get(follower).keptBytes()).containsExactly(1);
+        assertThat(all.get(follower).keptBytes()).containsOnly(0);
         assertThat(all.get(follower).put("bolt", 1)).isEqualTo(2);
         assertThat(MEMBERS.get(leader).events(ClusterEvent.Diverged.class)).isEmpty();
     }

@@ -39,7 +39,7 @@ public final class Waiting {
     }
 
     /** For the length of a fault, and the pace of clients. */
-    static void pass(long millis) {
+    public static void pass(long millis) {
         new CompletableFuture<Void>()
                 .completeOnTimeout(null, millis, TimeUnit.MILLISECONDS)
                 .join();

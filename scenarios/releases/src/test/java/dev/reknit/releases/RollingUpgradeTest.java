@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "releasedClassPath", matches = ".+")
 class RollingUpgradeTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
-    private static final List<String> TROUBLES = List.of("DIVERGED", "STUCK", "OUTCOME_DIFFERS", "UNVERIFIED");
+    private static final List<String> TROUBLES = List.of("DIVERGED", "STUCK", "CLUSTER_OUTCOME_", "UNVERIFIED");
 
     private final Map<String, Application> members = new ConcurrentHashMap<>();
     private final Map<String, Long> balances = new ConcurrentHashMap<>();

@@ -24,6 +24,14 @@ public class Billing implements Bills {
 
     record Line(long cents, long gross) {}
 
+    /** Has a name of its own in events. */
+    @Checkpointed
+    public static class Harmless extends Billing {
+        public Harmless(String name, int fee) {
+            super(name, fee);
+        }
+    }
+
     /** A fee of 1000 or more counts as 2, which makes a harmless difference. */
     public Billing(String name, int fee) {
         this.name = name;

@@ -43,12 +43,15 @@ public final class ReplicaCheckpoints implements AutoCloseable {
         store = DurableStore.open(name, from, environment, OtherStores.NONE, Compactor::new);
     }
 
-    /** The hash of what a replica has saved. */
+    /** Returns the hash of a saved state. It is not comparable to that of a state with other values in final fields. */
     public static StateHash hash(byte[] state) {
         ReplicaImage image = ReplicaImage.read(state);
         StateHash.Builder hash = new StateHash.Builder(image.notes());
         image.records().forEach(hash::record);
-        return hash.build();
+        StateHash whole = hash.build();
+        Map<String, Integer> classes = new HashMap<>(whole.classes());
+        classes.put("", Long.hashCode(hash.finalValues(image.root()))); // No class has that name.
+        return new StateHash(whole.value(), Map.copyOf(classes));
     }
 
     /** Writes an object as a full checkpoint into a store whose log is empty. */
@@ -111,7 +114,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
         EncodedRecords merged = new EncodedRecords();
         merge.keep(root);
         merge.writeWithoutRevisions(merged);
-        return new Saved(new ReplicaImage(hash, root, merged, FieldNotes.NONE).bytes(), 0, later);
+        return new Saved(new ReplicaImage(hash, root, merged, FieldNotes.NONE, new byte[0]).bytes(), 0, later);
     }
 
     /** Needs no lease, since nothing compacts this store. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,6 +105,16 @@ public final class ReplicaStandIns {
             return factories
                     .getOrDefault(object.name(), Optional.empty())
                     .map(factory -> standIn(object).replay(() -> factory.construct(object.key()), saved))
+                    .orElse(null);
+        }
+    }
+
+    /** Runs a task on a new stand-in for an object. Returns null if there is none, or the task throws. */
+    public <T> @Nullable T with(Member object, Function<Replica, @Nullable T> task) {
+        try (Environment.Binding ignored = bind()) {
+            return factories
+                    .getOrDefault(object.name(), Optional.empty())
+                    .map(factory -> standIn(object).<T>with(() -> factory.construct(object.key()), task::apply))
                     .orElse(null);
         }
     }

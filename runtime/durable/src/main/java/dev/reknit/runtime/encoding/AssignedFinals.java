@@ -41,7 +41,7 @@ final class AssignedFinals {
         this.graph = graph;
     }
 
-    static boolean isGenerated(Field field) {
+    private static boolean isGenerated(Field field) {
         return NAMES.get(field.getDeclaringClass()).contains(field.getName());
     }
 

@@ -3,11 +3,13 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.runtime.state.Digest;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -34,6 +36,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
     /** Computes the hash from the records of one full checkpoint. Not thread-safe. */
     public static final class Builder {
         private static final int ROUNDS = 3;
+        private static final int MAX_FINAL_DEPTH = 16;
 
         /** Matches the stored text of a JDK constant that does not override {@code toString}. */
         private static final Pattern BY_IDENTITY = Pattern.compile("java\\..*@\\p{XDigit}+");
@@ -75,6 +78,38 @@ public record StateHash(long value, Map<String, Integer> classes) {
                 hashes = next;
             }
             return new StateHash(Arrays.stream(hashes).distinct().sum(), Map.copyOf(classes));
+        }
+
+        /**
+         * Returns a hash of the immutable values that an object's final fields lead to. A load keeps the constructor's
+         * values there, so states that differ in them can never be made equal. Call {@link #build} first.
+         */
+        public long finalValues(long root) {
+            return finalValues(new StateNode.Reference(root), new HashSet<>(), 0);
+        }
+
+        private long finalValues(StateNode node, Set<Long> visited, int depth) {
+            if (!(node instanceof StateNode.Reference reference)) {
+                return of(node);
+            } else if (depth > MAX_FINAL_DEPTH || !visited.add(reference.number())) {
+                return 0;
+            }
+            Descriptor type = stored.typeOf(stored.slot(reference.number())).descriptor;
+            if (type.kind() != Kind.OBJECT && !FixedParts.isFixed(type)) {
+                return 0;
+            }
+            StateNode object = tree.node(reference.number());
+            Stream<StateNode> held = Stream.empty();
+            if (object instanceof StateNode.Fields fields) {
+                held = type.fields().stream()
+                        .filter(Shape.Field::isFinal)
+                        .flatMap(each -> Stream.ofNullable(fields.fields().get(each.name())));
+            } else if (object instanceof StateNode.Elements many) {
+                held = many.elements().stream();
+            } else if (object instanceof StateNode.Entries map) {
+                held = map.entries().entrySet().stream().flatMap(each -> Stream.of(each.getKey(), each.getValue()));
+            }
+            return held.mapToLong(each -> finalValues(each, visited, depth + 1)).sum();
         }
 
         /** A library's hash table writes its entries in an order that depends on its history, so order is ignored. */

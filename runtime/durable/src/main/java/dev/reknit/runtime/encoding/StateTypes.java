@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.state.CapturableTypes;
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -152,19 +151,6 @@ public final class StateTypes {
     /** Returns the codec that saves a class; null if there is none. */
     public static @Nullable StateCodec<?> codecOf(Class<?> type) {
         return Codecs.of(type) instanceof CodecSerializer<?> serializer ? serializer.codec : null;
-    }
-
-    /**
-     * Returns the objects that an immutable object holds, followed by its class name and encoding. Empty for a mutable
-     * object.
-     */
-    public static List<Object> immutableContents(Object value) {
-        return ImmutableContents.of(value);
-    }
-
-    /** Returns whether a final field is set from a clock or a random source, and so gets its saved value back. */
-    public static boolean isGenerated(Field field) {
-        return AssignedFinals.isGenerated(field);
     }
 
     StateOwners owners() {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden Linkage for woven code; not part of the API.
  */
-public sealed class StateWriter permits FieldSum, FieldValues {
+public sealed class StateWriter permits FieldSum, FieldValues, PartReader {
     private static final VarHandle SHORTS = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);

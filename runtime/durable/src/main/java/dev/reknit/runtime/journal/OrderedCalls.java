@@ -18,7 +18,6 @@ import dev.reknit.runtime.journal.commands.Replay;
 import dev.reknit.runtime.journal.commands.UuidSecret;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.ReplicatedStore.Outcome;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -57,11 +56,6 @@ public final class OrderedCalls {
 
     /** Precedes the secret of a call. No call without one begins so, since it is not valid modified UTF-8. */
     private static final int SECRET = -1;
-
-    /** Precedes the variant of the caller's instance, after any secret. It is not valid modified UTF-8 either. */
-    private static final int VARIANT = -2;
-
-    private static final int VARIANT_BYTES = Integer.BYTES + Long.BYTES;
 
     /** Whether there ever were any in this process. */
     private static volatile boolean used;
@@ -214,31 +208,6 @@ public final class OrderedCalls {
         return to.put(call).array();
     }
 
-    /** Adds the {@linkplain ReplicatedStore.Replica#variant variant} of the caller's instance to a call without a secret. */
-    public static byte[] withVariant(byte[] call, long variant) {
-        return ByteBuffer.allocate(VARIANT_BYTES + call.length)
-                .putInt(VARIANT)
-                .putLong(variant)
-                .put(call)
-                .array();
-    }
-
-    /** Returns the variant in an encoded call; 0 if it has none. */
-    public static long variantOf(byte[] call) {
-        ByteBuffer bytes = ByteBuffer.wrap(call);
-        int at = call.length > VARIANT_BYTES && bytes.getInt(0) == SECRET ? Integer.BYTES + RecordType.SECRET_BYTES : 0;
-        return call.length >= at + VARIANT_BYTES && bytes.getInt(at) == VARIANT ? bytes.getLong(at + Integer.BYTES) : 0;
-    }
-
-    /**
-     * Returns whether an instance computes the caller's outcome. A call of an earlier release has no variant, and one from
-     * an imported store has no entry for which another member could provide the outcome.
-     */
-    public static boolean isOfVariant(ReplicatedStore.TimedCall call, long variant) {
-        long callers = variantOf(call.call());
-        return callers == variant || callers == 0 || call.index() == 0;
-    }
-
     /**
      * Makes a call. Called with the object's lock, by one thread at a time.
      *
@@ -249,9 +218,6 @@ public final class OrderedCalls {
     public Outcome run(Object self, byte[] call, long millis, Consumer<@Nullable Object[]> given) {
         ByteBuffer bytes = ByteBuffer.wrap(call);
         UuidSecret secret = bytes.getInt(0) == SECRET ? UuidSecret.read(bytes.position(Integer.BYTES)) : null;
-        if (bytes.getInt(bytes.position()) == VARIANT) {
-            bytes.position(bytes.position() + VARIANT_BYTES);
-        }
         try (DataInputStream from =
                 new DataInputStream(new ByteArrayInputStream(call, bytes.position(), bytes.remaining()))) {
             EntryInvoker invoker = lastInvoker.read(

@@ -63,7 +63,8 @@ public interface ClusterMXBean {
 
     /**
      * Skips a call that no member can apply, so that its object resumes. Rejected unless all voting members respond and
-     * none has applied the call.
+     * none has applied the call. If the call has a recorded outcome that no member reproduces, only that outcome and the
+     * later ones of its object are dropped, and their calls are executed again.
      *
      * @param index the log entry, as {@link MemberStatus#problem} names it
      */

@@ -53,17 +53,14 @@ public interface ReplicatedStore extends AutoCloseable {
         /** As {@link Replica#make}. */
         Outcome make(byte[] call, long millis);
 
-        /** As {@link Replica#save}. */
+        /** As {@link Replica#save}. It has to follow {@link #fingerprint}. */
         byte[] save();
 
-        /** Returns a hash of all changes so far, in time proportional to them; 0 if it would miss any. */
-        long changeHash();
+        /** Returns a fingerprint of all changes to the state. No call may follow. */
+        byte[] fingerprint();
 
-        /** Returns a hash of the whole state, without the values of the object's own final fields. */
-        long stateHash();
-
-        /** Returns whether the state equals a saved one, in the fields that both have and that a load would set. */
-        boolean holds(byte[] state);
+        /** Returns whether the changes are those of a {@link #fingerprint} from any process. No call may follow. */
+        boolean matches(byte[] fingerprint);
     }
 
     /**
@@ -81,14 +78,6 @@ public interface ReplicatedStore extends AutoCloseable {
          * @throws RuntimeException if this version of the application cannot execute it; nothing has changed
          */
         Outcome make(byte[] call, long millis);
-
-        /**
-         * Returns a hash of its code and final fields. Instances with equal variants compute equal outcomes; 0 is
-         * unknown.
-         */
-        default long variant() {
-            return 0;
-        }
 
         /** Runs a task, and rolls back its calls if it returns false or throws. Returns whether they were committed. */
         default boolean tentatively(Predicate<Trial> task) {

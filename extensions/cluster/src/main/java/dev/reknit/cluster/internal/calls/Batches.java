@@ -34,13 +34,13 @@ final class Batches {
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private final List<Entry> underWay = new ArrayList<>();
 
-    private record Waiting(Peer leader, Command.Call call, CompletableFuture<Answer> answer) {}
+    private record Waiting(Peer leader, Command command, CompletableFuture<Answer> answer) {}
 
     private record Entry(Peer leader, List<Waiting> calls, long sinceNanos) {
         Command command() {
             return calls.size() == 1
-                    ? calls.get(0).call
-                    : new Command.Batch(calls.stream().map(Waiting::call).toList());
+                    ? calls.get(0).command
+                    : new Command.Batch(calls.stream().map(Waiting::command).toList());
         }
     }
 
@@ -51,8 +51,8 @@ final class Batches {
     }
 
     /** Has a call of up to {@link #MAX_CALL_BYTES} appended. It fails as its entry does. Who waits for it has to call {@link #goOn} now and then. */
-    CompletableFuture<Answer> append(Peer leader, Command.Call call) {
-        Waiting one = new Waiting(leader, call, new CompletableFuture<>());
+    CompletableFuture<Answer> append(Peer leader, Command command) {
+        Waiting one = new Waiting(leader, command, new CompletableFuture<>());
         synchronized (this) {
             waiting.add(one);
         }

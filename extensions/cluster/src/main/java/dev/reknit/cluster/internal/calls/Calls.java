@@ -18,7 +18,6 @@ import dev.reknit.cluster.internal.rpc.Futures;
 import dev.reknit.cluster.internal.rpc.PeerService;
 import dev.reknit.cluster.internal.rpc.Request;
 import dev.reknit.cluster.internal.rpc.RequestException;
-import dev.reknit.cluster.internal.state.LiveReplica;
 import dev.reknit.cluster.internal.state.ReplicatedState;
 import dev.reknit.runtime.CallMemory;
 import dev.reknit.runtime.encoding.StateReadException;
@@ -58,13 +57,11 @@ public final class Calls {
     /** Whether the locks of this program are in this log. */
     private volatile boolean fenced;
 
-    /** Waits for the outcome of a committed call that the members have yet to agree on. */
+    /** Waits for the decision of a call. */
+    @FunctionalInterface
     public interface OutcomeWaits {
         /** Waits for the outcome of a call that this member has applied, or until it is certain that none will arrive. */
         void awaitOutcome(Member object, CompletableFuture<?> outcome, String method);
-
-        /** Waits until the instances of a majority hold a call of which the log has only a hash. */
-        void awaitShared(Member object, long place, String method);
     }
 
     public Calls(
@@ -125,13 +122,7 @@ public final class Calls {
 
     /** As {@link dev.reknit.runtime.store.ReplicatedStore#call}. */
     @Nullable
-    public Object make(
-            Replica replica,
-            @Nullable LiveReplica live,
-            byte[] call,
-            String method,
-            CallMemory memory,
-            OutcomeWaits outcomes)
+    public Object make(Replica replica, byte[] call, String method, CallMemory memory, OutcomeWaits outcomes)
             throws Throwable {
         String lost = Lease.lost();
         if (lost != null && memory.content() == null) {
@@ -142,10 +133,7 @@ public final class Calls {
         memory.leave(sent);
         PendingCalls.Made made;
         try {
-            made = made(replica, live, call, method, sent, outcomes);
-            if (made.unsharedAt() > 0) {
-                outcomes.awaitShared(replica.member(), made.unsharedAt(), method);
-            }
+            made = made(replica, call, method, sent, outcomes);
         } catch (OutcomeUnknownException unknown) {
             memory.threw(unknown);
             throw unknown;
@@ -169,12 +157,7 @@ public final class Calls {
     }
 
     private PendingCalls.Made made(
-            Replica replica,
-            @Nullable LiveReplica live,
-            byte[] call,
-            String method,
-            PendingCalls.Pending sent,
-            OutcomeWaits outcomes) {
+            Replica replica, byte[] call, String method, PendingCalls.Pending sent, OutcomeWaits outcomes) {
         CompletableFuture<PendingCalls.Made> here = sent.made();
         long[] tokens = fenced ? Lease.tokens() : Command.Call.NO_TOKENS;
         Command command =
@@ -183,11 +166,8 @@ public final class Calls {
         if (told != null && !here.isDone()) {
             reads.wrote(told.index());
             if (told.result().length > 0) {
-                here.complete(PendingCalls.Made.encoded(told.result(), 0));
-            } else if (reads.has(told.index())
-                    && !here.isDone()
-                    && (live == null || live.awaitBacklog(Long.MAX_VALUE))
-                    && !here.isDone()) {
+                here.complete(PendingCalls.Made.encoded(told.result()));
+            } else if (reads.has(told.index()) && !here.isDone()) {
                 outcomes.awaitOutcome(replica.member(), here, method);
             }
             if (!here.isDone()) {
@@ -281,10 +261,10 @@ public final class Calls {
     }
 
     private CompletableFuture<Answer> offer(Peer leader, Command command, byte[] entry) {
-        return command instanceof Command.Call call
+        return (command instanceof Command.Call || command instanceof Command.Decide)
                         && entry.length <= Batches.MAX_CALL_BYTES
                         && reports.allKnowBatches()
-                ? batches.append(leader, call)
+                ? batches.append(leader, command)
                 : ask(leader, entry).thenApply(Answer::read);
     }
 

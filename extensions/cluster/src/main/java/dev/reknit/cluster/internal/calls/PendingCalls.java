@@ -3,6 +3,7 @@ package dev.reknit.cluster.internal.calls;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.cluster.ClusterCode;
 import dev.reknit.cluster.internal.monitor.Monitor;
+import dev.reknit.cluster.internal.protocol.Command;
 import dev.reknit.cluster.internal.protocol.Command.Call;
 import dev.reknit.cluster.internal.protocol.Messages;
 import dev.reknit.cluster.internal.state.ObjectState;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of this process that were sent, and of which it has not made all itself yet. Safe for use by several threads. */
@@ -29,6 +31,7 @@ public final class PendingCalls implements ReplicatedState.Listener {
     private final UUID process = UUID.randomUUID();
     private final AtomicLong numbers = new AtomicLong();
     private final Map<Long, Pending> waiting = new ConcurrentHashMap<>();
+    private volatile Consumer<Command.Decide> proposals = any -> {};
 
     /**
      * A call that was sent, or is about to be.
@@ -51,26 +54,24 @@ public final class PendingCalls implements ReplicatedState.Listener {
      * @param outcome has the result only if that is a plain value
      * @param copy of the result, taken before the next call could change it; null if it needs none, or cannot be saved
      * @param unsaved holds a result that cannot be saved
-     * @param unsharedAt as {@link ReplicatedState.Listener#decided}
      */
     record Made(
             Outcome outcome,
             byte @Nullable [] copy,
-            @Nullable Unsaved unsaved,
-            long unsharedAt) {
+            @Nullable Unsaved unsaved) {
         private static final Outcome RETURNED = new Outcome(null, null);
 
         static Made of(Outcome outcome, @Nullable Replica replica) {
             Object result = outcome.result();
             if (replica == null || result == null || OrderedCalls.isValue(result)) {
-                return new Made(outcome, null, null, 0);
+                return new Made(outcome, null, null);
             }
             byte[] copy = replica.encode(result);
-            return new Made(RETURNED, copy, copy == null ? new Unsaved(result) : null, 0);
+            return new Made(RETURNED, copy, copy == null ? new Unsaved(result) : null);
         }
 
-        static Made encoded(byte[] result, long unsharedAt) {
-            return new Made(RETURNED, result, null, unsharedAt);
+        static Made encoded(byte[] result) {
+            return new Made(RETURNED, result, null);
         }
 
         @Nullable
@@ -142,9 +143,24 @@ public final class PendingCalls implements ReplicatedState.Listener {
     }
 
     @Override
-    public void decided(Call call, byte[] result, long unsharedAt) {
+    public void decided(Call call, byte[] result) {
         Pending known = own(call);
-        boolean unused = known != null && known.made.complete(Made.encoded(result, unsharedAt));
+        boolean unused = known != null && known.made.complete(Made.encoded(result));
+    }
+
+    @Override
+    public boolean isAwaited(Call call) {
+        return own(call) != null;
+    }
+
+    /** Sets how the proposals of this member reach the log. */
+    public void proposeBy(Consumer<Command.Decide> append) {
+        proposals = append;
+    }
+
+    @Override
+    public void propose(Command.Decide proposal) {
+        proposals.accept(proposal);
     }
 
     private @Nullable Pending own(Call call) {

@@ -6,6 +6,7 @@ import dev.reknit.cluster.internal.monitor.Monitor;
 import dev.reknit.cluster.internal.protocol.Report;
 import dev.reknit.cluster.internal.raft.Machine;
 import dev.reknit.cluster.internal.raft.Node;
+import dev.reknit.cluster.internal.state.Decisions;
 import dev.reknit.cluster.internal.state.ReplicatedState;
 import dev.reknit.runtime.store.MemberStatus;
 import java.io.IOException;
@@ -24,6 +25,9 @@ public final class Health {
     private final ReplicatedState state;
     private final Monitor monitor;
     private volatile Progress progress;
+
+    /** The place of a call that does not return while this member proposes its outcome. */
+    private volatile long hangingCall = Decisions.NONE;
 
     /** The state machine that {@link #progress} describes. A restarted server has a new one. */
     private volatile @Nullable Machine sampled;
@@ -55,7 +59,11 @@ public final class Health {
                 blocksCommits ? applied + 1 : Math.max(furthest, node.committed()),
                 led ? furthest : Progress.UNKNOWN,
                 System.nanoTime());
-        if (!progress.isStalled()) {
+        hangingCall = state.hangingCall(tolerance.toNanos());
+        if (hangingCall != Decisions.NONE) {
+            monitor.troubled(ClusterCode.CLUSTER_MEMBER_STALLED.with(hangingCall - 1));
+            return;
+        } else if (!progress.isStalled()) {
             monitor.resolved(ClusterCode.CLUSTER_MEMBER_STALLED);
             return;
         }
@@ -95,7 +103,9 @@ public final class Health {
     /** Returns what is wrong with this member itself; empty if nothing is. */
     String fault() {
         String fault = serverFault();
-        return fault.isEmpty() ? state.problems().stream().findFirst().orElse("") : fault;
+        return fault.isEmpty()
+                ? state.problems(tolerance.toNanos()).stream().findFirst().orElse("")
+                : fault;
     }
 
     private String serverFault() {
@@ -105,6 +115,11 @@ public final class Health {
         } else if (node.member() == null) {
             String reason = monitor.whyOut();
             return reason.isEmpty() ? "it has not joined the cluster" : reason;
+        }
+        long hanging = hangingCall;
+        if (hanging != Decisions.NONE) {
+            return "the call of entry " + hanging + " has not returned for more than " + tolerance.toMillis()
+                    + " ms. If it never does, restart all members with skipEntries = " + hanging;
         }
         return progress.isStalled()
                 ? "it has applied no entry after " + node.machine().place() + " for more than " + tolerance.toMillis()

@@ -66,7 +66,7 @@ public final class Monitor {
     public void watch(ReplicatedState state, BooleanSupplier isHealthy, BooleanSupplier isReady) {
         healthy = isHealthy;
         ready = isReady;
-        stopped = () -> state.problems().size();
+        stopped = () -> state.problems(settings.patience().toNanos()).size();
     }
 
     private long read(ClusterMeters.Reading what) {

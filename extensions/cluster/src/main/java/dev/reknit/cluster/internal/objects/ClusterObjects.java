@@ -14,7 +14,6 @@ import dev.reknit.cluster.internal.state.LiveReplica;
 import dev.reknit.cluster.internal.state.ObjectState;
 import dev.reknit.cluster.internal.state.ReplicatedState;
 import dev.reknit.runtime.CallMemory;
-import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.store.ReplicatedStore.Replica;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.StoreException;
@@ -93,17 +92,13 @@ public final class ClusterObjects {
     @Nullable
     public Object call(Replica replica, byte[] call, String method, CallMemory memory) throws Throwable {
         while (true) {
-            LiveReplica live = state.live(replica.member());
             if (memory.content() == null) { // Otherwise an earlier attempt has sent it, and it may have been applied.
                 reads.awaitOnce(method); // A copy for a gap that it finds only later could include this call.
                 create(replica, method);
                 checkUsable(replica, method, false);
             }
             try {
-                byte[] sent = state.protocol() >= Protocol.OUTCOMES
-                        ? OrderedCalls.withVariant(call, replica.variant())
-                        : call;
-                Object result = calls.make(replica, live, sent, method, memory, outcomes);
+                Object result = calls.make(replica, call, method, memory, outcomes);
                 used(replica);
                 return result;
             } catch (ReplicatedState.ObjectRemoved meanwhile) {
@@ -168,10 +163,6 @@ public final class ClusterObjects {
                         null);
             }
         }
-        if (object != null) {
-            awaitBacklog(replica, method, isRead);
-            outcomes.awaitReturnedCalls(object, method);
-        }
         if (stuck(replica, method, isRead) != null) {
             reads.awaitNewest(method); // The call may have been skipped.
             ObjectState.Stuck stuck = stuck(replica, method, true);
@@ -181,17 +172,17 @@ public final class ClusterObjects {
         }
     }
 
-    private ObjectState.@Nullable Stuck stuck(Replica replica, String method, boolean afterBacklog) {
-        awaitBacklog(replica, method, afterBacklog);
+    /** Waits for the instance, and returns why it has stopped; null if it has not. */
+    private ObjectState.@Nullable Stuck stuck(Replica replica, String method, boolean needsAllCalls) {
         ObjectState object = state.find(replica.member());
-        return object == null ? null : object.stuck();
-    }
-
-    private void awaitBacklog(Replica replica, String method, boolean waits) {
-        LiveReplica live = live(replica, method);
-        if (waits && !live.awaitBacklog(Long.MAX_VALUE)) {
-            throw reads.refusal(method, "waited for another method of " + replica + " to return", null);
+        if (object != null && needsAllCalls) {
+            outcomes.awaitReadable(object, method);
+        } else if (object != null) {
+            outcomes.awaitCallable(object, method);
         }
+        var unused = live(replica, method);
+        object = state.find(replica.member());
+        return object == null ? null : object.stuck();
     }
 
     /** Creates the object unless it exists. The first initial state in the log counts. */

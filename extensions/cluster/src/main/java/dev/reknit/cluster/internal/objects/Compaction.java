@@ -1,11 +1,14 @@
 package dev.reknit.cluster.internal.objects;
 
 import dev.reknit.cluster.internal.config.ClusterSettings;
+import dev.reknit.cluster.internal.state.Decisions;
 import dev.reknit.cluster.internal.state.ObjectState;
 import dev.reknit.cluster.internal.state.ReplicatedState;
+import dev.reknit.cluster.internal.state.Trials;
 import dev.reknit.runtime.durable.ReplicaStandIns;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;
 import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
+import dev.reknit.runtime.store.SharedStore.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -48,12 +51,11 @@ public final class Compaction {
         compact(ObjectState::isPassive, false);
     }
 
-    /** Compacts a passive object as far as a stand-in can. */
-    void compact(ObjectState object) {
-        if (object.isUnconfirmed()) {
-            confirm(List.of(object), false);
+    /** Compacts an object if it is passive, as far as a stand-in can. */
+    public void compact(ObjectState object) {
+        if (state.test(object, ObjectState::needsCompaction)) {
+            var unused = stateOf(state.view(object));
         }
-        var unused = stateOf(state.view(object));
     }
 
     private void compact(Predicate<ObjectState> which, boolean waitsForMembers) {
@@ -101,15 +103,23 @@ public final class Compaction {
                 || !state.test(object, each -> each.isPassive() && !each.hasStandInFailed())) {
             return null;
         }
-        Saved all = view.saved();
-        List<TimedCall> plain = all.later().stream()
-                .takeWhile(each -> each.index() < view.comparedFrom())
-                .toList();
-        if (plain.isEmpty()) {
-            return null;
-        }
-        Saved result = standIns.replay(object.object(), new Saved(all.state(), all.index(), plain));
+        Saved result = execute(view);
         state.with(object, each -> each.compacted(view, result));
         return result == null || result.index() < view.lastIndex() ? null : result.state();
+    }
+
+    /** Executes either the calls from before the cluster recorded outcomes, or else the recorded ones. */
+    private @Nullable Saved execute(ObjectState.View view) {
+        Member object = view.of().object();
+        Saved all = view.saved();
+        long recordedFrom = view.recorded().isEmpty()
+                ? Decisions.NONE
+                : view.recorded().get(0).first();
+        List<TimedCall> unrecorded = all.later().stream()
+                .takeWhile(each -> each.index() < recordedFrom)
+                .toList();
+        return unrecorded.isEmpty()
+                ? standIns.with(object, standIn -> Trials.reproduce(standIn, all, view.recorded()))
+                : standIns.replay(object, new Saved(all.state(), all.index(), unrecorded));
     }
 }

@@ -185,9 +185,6 @@ public final class Comparison {
             byte[] saved = compaction.stateOf(each);
             if (saved != null && state.view(each.of()).revision() == each.revision()) {
                 StateHash hash = cache.computeIfAbsent(saved, any -> ReplicaCheckpoints.hash(saved));
-                if (sample.protocol() >= Protocol.OUTCOMES) {
-                    hash = withVariant(hash, each.of());
-                }
                 votes.put(each.of().object(), new Vote(hash, ranked && each.executed(), ranked ? each.answered() : 0));
                 undecided.add(each.of());
                 if (sample.protocol() >= Protocol.OUTCOMES) {
@@ -198,17 +195,6 @@ public final class Comparison {
         indexBefore = own.index;
         own = new Hashes(sample.index(), votes);
         comparedNanos = System.nanoTime();
-    }
-
-    /** Variants may differ in final fields, so their hashes are not comparable. {@link Outcomes} compares their calls. */
-    private StateHash withVariant(StateHash hash, ObjectState object) {
-        Long variant = state.get(object, ObjectState::variant);
-        if (variant == null || variant == 0) {
-            return hash;
-        }
-        Map<String, Integer> classes = new HashMap<>(hash.classes());
-        classes.put("", Long.hashCode(variant));
-        return new StateHash(hash.value(), classes);
     }
 
     private void ask(Peer peer) {

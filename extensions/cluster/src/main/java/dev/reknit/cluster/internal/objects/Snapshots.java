@@ -79,8 +79,7 @@ public final class Snapshots {
 
     /** Returns the index of the latest snapshot; -1 if there is none. */
     long index() {
-        SnapshotInfo latest = node.machine().getLatestSnapshot();
-        return latest == null ? -1 : latest.getIndex();
+        return node.machine().snapshotIndex();
     }
 
     /**

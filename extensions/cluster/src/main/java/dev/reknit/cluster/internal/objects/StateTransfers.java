@@ -10,6 +10,7 @@ import dev.reknit.cluster.internal.rpc.Futures;
 import dev.reknit.cluster.internal.rpc.PeerService;
 import dev.reknit.cluster.internal.rpc.Request;
 import dev.reknit.cluster.internal.rpc.RequestException;
+import dev.reknit.cluster.internal.state.Decisions;
 import dev.reknit.cluster.internal.state.ObjectState;
 import dev.reknit.cluster.internal.state.ReplicatedState;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;
@@ -17,8 +18,10 @@ import dev.reknit.runtime.store.SharedStore.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,12 +50,15 @@ public final class StateTransfers {
         this.monitor = monitor;
     }
 
-    public void answer(PeerService service) {
+    /** {@code compact} folds the calls of a passive object into its state, as far as this member can by itself. */
+    public void answer(PeerService service, Consumer<ObjectState> compact) {
         service.on(Request.STATES, from -> {
             reads.awaitNewest(OPERATION);
             return Wire.bytes(to -> {
                 while (from.available() > 0 && to.size() < MAX_BYTES) {
-                    Saved saved = state.transferable(Wire.readObject(from));
+                    Member object = Wire.readObject(from);
+                    Optional.ofNullable(state.find(object)).ifPresent(compact);
+                    Saved saved = state.transferable(object);
                     long atLeast = from.readLong();
                     boolean has = saved != null
                             && saved.index() >= atLeast
@@ -123,10 +129,10 @@ public final class StateTransfers {
                 for (ObjectState each : objects) {
                     Saved own = state.view(each).saved();
                     boolean replaces = own.later().isEmpty() || each.repaired() != null;
-                    ObjectState.Gap gap = state.get(each, ObjectState::gap);
+                    long gap = each.gap();
                     Wire.write(each.object(), to);
                     long first = replaces ? own.index() : own.later().get(0).index();
-                    to.writeLong(gap == null ? first : gap.place());
+                    to.writeLong(gap == Decisions.NONE ? first : gap);
                 }
             });
             return Wire.read(answer, from -> {

@@ -63,13 +63,16 @@ public sealed interface Command {
         }
     }
 
-    /** Two or more calls, which are made as if each had an entry of its own. Older versions do not know it: see {@code Reports.allKnowBatches}. */
-    record Batch(List<Call> calls) implements Command {
+    /**
+     * Two or more calls or decisions, which are applied as if each had its own entry. The first release cannot read it; see
+     * {@code Reports.allKnowBatches}.
+     */
+    record Batch(List<Command> commands) implements Command {
         @Override
         public void write(DataOutput to) throws IOException {
             to.writeByte(10);
-            to.writeInt(calls.size());
-            for (Call each : calls) {
+            to.writeInt(commands.size());
+            for (Command each : commands) {
                 Wire.write(each.encoded(), to);
             }
         }
@@ -77,15 +80,15 @@ public sealed interface Command {
         @Override
         public Batch stamped(long now, boolean withSecret) {
             return new Batch(
-                    calls.stream().map(each -> each.stamped(now, withSecret)).toList());
+                    commands.stream().map(each -> each.stamped(now, withSecret)).toList());
         }
 
         private static Batch read(DataInputStream from) throws IOException {
-            List<Call> calls = new ArrayList<>();
+            List<Command> commands = new ArrayList<>();
             for (int left = from.readInt(); left > 0; left--) {
-                calls.add((Call) Command.read(Wire.readBytes(from)));
+                commands.add(Command.read(Wire.readBytes(from)));
             }
-            return new Batch(calls);
+            return new Batch(commands);
         }
     }
 
@@ -243,12 +246,8 @@ public sealed interface Command {
         }
     }
 
-    /**
-     * Proposes the outcome of calls; see {@code Outcomes}.
-     *
-     * @param version of the object's {@code Decisions} from which it was computed
-     */
-    record Decide(Member object, long version, RecordedOutcome outcome, List<Result> results) implements Command {
+    /** Proposes the outcome of the first undecided calls of an object. The first proposal for them in the log counts. */
+    record Decide(Member object, RecordedOutcome outcome, List<Result> results) implements Command {
         /** The result of one call. {@code encoded} is empty if the call threw, or its result does not fit into the log. */
         public record Result(long place, boolean threw, byte[] encoded) {}
 
@@ -256,7 +255,6 @@ public sealed interface Command {
         public void write(DataOutput to) throws IOException {
             to.writeByte(15);
             Wire.write(object, to);
-            to.writeLong(version);
             outcome.write(to);
             for (Result each : results) {
                 to.writeLong(each.place);
@@ -266,8 +264,7 @@ public sealed interface Command {
         }
 
         private static Decide read(DataInputStream from) throws IOException {
-            Decide decide =
-                    new Decide(Wire.readObject(from), from.readLong(), RecordedOutcome.read(from), new ArrayList<>());
+            Decide decide = new Decide(Wire.readObject(from), RecordedOutcome.read(from), new ArrayList<>());
             while (from.available() > 0) {
                 decide.results.add(new Result(from.readLong(), from.readBoolean(), Wire.readBytes(from)));
             }
@@ -275,7 +272,7 @@ public sealed interface Command {
         }
     }
 
-    /** Reports that a member has another variant of some objects than their callers, so their calls are compared. */
+    /** Reports that a member has failed to reproduce outcomes of some large objects, so proposals should carry their states. */
     record Differ(List<Member> objects) implements Command {
         @Override
         public void write(DataOutput to) throws IOException {

@@ -16,6 +16,14 @@ public final class Messages {
         return object.key() == null ? object.name() : object.name() + " \"" + object.key() + "\"";
     }
 
+    /** Explains, as the predicate of a sentence about a member, that it cannot get the outcome of a call. */
+    public static String gap(Member object, long place) {
+        return "computes another outcome for " + text(object) + " than the call of entry " + place
+                + " had, and has not got the state from another member. Start the members that are down. If none has it,"
+                + " start one with the code and settings that it had then, and read the object there. To replace the"
+                + " outcome by that of the running version instead: reknit cluster PID skip " + place;
+    }
+
     public static StoreException lockLost(Member object, String why) {
         return new StoreException(
                 "Nothing was written to " + text(object) + " by a method that has lost its lock: " + why + ".", null);

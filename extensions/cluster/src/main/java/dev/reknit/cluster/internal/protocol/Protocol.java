@@ -1,6 +1,5 @@
 package dev.reknit.cluster.internal.protocol;
 
-
 /** The versions of the protocol between members. A cluster uses the newest one that all its members support. */
 public final class Protocol {
     /** The version of a log without an upgrade, and of members that announce none. */
@@ -12,7 +11,7 @@ public final class Protocol {
     /** Objects can be removed, imports are recorded, and comparisons include passive objects. */
     public static final int REMOVAL = 2;
 
-    /** Calls carry the variant of their caller, and their {@code Outcomes} are recorded while variants differ. */
+    /** The outcome of each call is recorded in the log before the call returns. */
     public static final int OUTCOMES = 3;
 
     public static final int NEWEST = OUTCOMES;

@@ -3,37 +3,34 @@ package dev.reknit.cluster.internal.protocol;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.Arrays;
 
 /**
- * The effect of consecutive calls on one object, as one member has computed it.
+ * The effect of consecutive calls on one object, as the member that proposed it has computed it.
  *
  * @param first the place of the first call
- * @param variant of the instance that computed it
- * @param ofState whether {@code hash} is of the whole state, rather than of the changes
- * @param hash unused if there is a state
+ * @param last the place of the last call
+ * @param fingerprint of the changes, against which the other members check theirs
  * @param state the object after the last call; empty if it is too large for the log
  */
-public record RecordedOutcome(long first, long last, long variant, boolean ofState, long hash, byte[] state) {
+public record RecordedOutcome(long first, long last, byte[] fingerprint, byte[] state) {
     public static RecordedOutcome read(DataInput from) throws IOException {
-        return new RecordedOutcome(
-                from.readLong(),
-                from.readLong(),
-                from.readLong(),
-                from.readBoolean(),
-                from.readLong(),
-                Wire.readBytes(from));
+        return new RecordedOutcome(from.readLong(), from.readLong(), Wire.readBytes(from), Wire.readBytes(from));
     }
 
     public void write(DataOutput to) throws IOException {
         to.writeLong(first);
         to.writeLong(last);
-        to.writeLong(variant);
-        to.writeBoolean(ofState);
-        to.writeLong(hash);
+        Wire.write(fingerprint, to);
         Wire.write(state, to);
     }
 
     public boolean hasState() {
         return state.length > 0;
+    }
+
+    /** Returns whether another outcome is of the same calls, and has the same effect. */
+    public boolean isSameAs(RecordedOutcome other) {
+        return first == other.first && last == other.last && Arrays.equals(fingerprint, other.fingerprint);
     }
 }

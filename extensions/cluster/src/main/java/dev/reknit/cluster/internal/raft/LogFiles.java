@@ -4,8 +4,10 @@ import dev.reknit.cluster.internal.config.ClusterSettings;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -85,6 +87,20 @@ public record LogFiles(NavigableMap<Long, Path> segments, Map<Path, Long> snapsh
         try (InputStream from = Files.newInputStream(last)) {
             byte[] header = from.readNBytes(length);
             return header.length == length && header[length - 1] == 0 && hasDataFrom(last, length) ? last : null;
+        }
+    }
+
+    /**
+     * Fsyncs the last segment and the names of all. After a crash of the process, its last entries may be only in the page
+     * cache. Ratis 3.3.0 counts all that it reads at its start as flushed, so the member would acknowledge them.
+     */
+    void syncLastSegment() throws IOException {
+        if (!segments.isEmpty()) {
+            Path last = segments.lastEntry().getValue();
+            try (FileChannel file = FileChannel.open(last, StandardOpenOption.WRITE)) {
+                file.force(true);
+            }
+            MemberFolder.syncName(last);
         }
     }
 

@@ -32,6 +32,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -65,8 +66,8 @@ public final class Machine extends BaseStateMachine {
 
     private volatile TermIndex applied = TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX);
 
-    /** The place of the last snapshot. Ratis counts entries, which may have many calls. */
-    private volatile long savedPlace = RaftLog.INVALID_LOG_INDEX;
+    /** {@link ReplicatedState#countCalls} at the last snapshot. Ratis counts entries, which may have many calls. */
+    private volatile long savedCalls;
 
     private volatile Roster roster = new Roster(RaftLog.INVALID_LOG_INDEX, "");
 
@@ -85,6 +86,7 @@ public final class Machine extends BaseStateMachine {
         getLifeCycle().transition(LifeCycle.State.STARTING);
         super.initialize(server, group, place);
         storage.init(place);
+        savedCalls = state.countCalls(RaftLog.INVALID_LOG_INDEX);
         load();
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
@@ -120,7 +122,7 @@ public final class Machine extends BaseStateMachine {
         try (DataInputStream from = new DataInputStream(new BufferedInputStream(new FileInputStream(file)))) {
             state.read(from);
         }
-        savedPlace = state.place(newest.getIndex());
+        savedCalls = state.countCalls(newest.getIndex());
         setLastAppliedTermIndex(newest.getTermIndex());
         advance();
     }
@@ -149,7 +151,7 @@ public final class Machine extends BaseStateMachine {
             throw failure;
         }
         room.set(Math.max(UNSAVED_BYTES, Files.size(file)));
-        savedPlace = state.place(last.getIndex());
+        savedCalls = state.countCalls(last.getIndex());
         SingleFileSnapshotInfo unused = storage.updateLatestSnapshot(new SingleFileSnapshotInfo(info, last));
         return RaftLog.INVALID_LOG_INDEX;
     }
@@ -271,6 +273,12 @@ public final class Machine extends BaseStateMachine {
         return applied;
     }
 
+    /** Returns the index of the latest snapshot; -1 if there is none. */
+    public long snapshotIndex() {
+        SnapshotInfo latest = getLatestSnapshot();
+        return latest == null ? -1 : latest.getIndex();
+    }
+
     /** As {@link ReplicatedState#place}. */
     public long place() {
         return state.place(applied.getIndex());
@@ -295,6 +303,6 @@ public final class Machine extends BaseStateMachine {
     }
 
     public boolean isSaveDue() {
-        return room.get() <= 0 || place() - savedPlace >= snapshotEvery;
+        return room.get() <= 0 || state.countCalls(applied.getIndex()) - savedCalls >= snapshotEvery;
     }
 }

@@ -37,6 +37,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -119,7 +120,8 @@ public final class Node implements AutoCloseable {
         }
         machine = new Machine(state, metadata, monitor, settings.snapshotEvery());
         state.clear();
-        Path headless = LogFiles.of(settings).headless();
+        LogFiles files = LogFiles.of(settings);
+        Path headless = files.headless();
         if (headless != null) {
             damage = headless + " has entries, but no header";
             storageFailure = null;
@@ -128,6 +130,7 @@ public final class Node implements AutoCloseable {
         damage = null;
         RaftServer built = build(self, machine);
         try {
+            files.syncLastSegment();
             metadata.restoreTerm(self.id());
             built.start();
             server = built;
@@ -492,11 +495,25 @@ public final class Node implements AutoCloseable {
                 settings.answerTimeout().toMillis())));
     }
 
-    /** Writes a snapshot, unless the last one has all entries. */
+    /**
+     * Writes a snapshot, unless the last one has all applied entries. Ratis 3.3.0 never cancels the timer of a request, which
+     * then fails whichever later request is pending. And it completes a request with a snapshot that was begun earlier.
+     */
     public void save() throws IOException {
         synchronized (saving) {
-            var unused = check(server().snapshotManagement(SnapshotManagementRequest.newCreate(
-                    client, id(), group, number(), settings.patience().toMillis())));
+            Machine current = machine;
+            long applied = current.applied().getIndex();
+            long deadline = System.nanoTime() + settings.patience().toNanos();
+            do {
+                try {
+                    var unused = check(server().snapshotManagement(SnapshotManagementRequest.newCreate(
+                            client, id(), group, number(), settings.patience().toMillis())));
+                } catch (TimeoutIOException timeout) {
+                    if (deadline - System.nanoTime() <= 0) {
+                        throw timeout;
+                    }
+                }
+            } while (current == machine && Math.max(0, current.snapshotIndex()) < applied);
         }
     }
 

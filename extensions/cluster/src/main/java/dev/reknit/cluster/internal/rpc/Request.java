@@ -35,10 +35,6 @@ public enum Request {
     FORMER,
     /** It is to finish the last {@code Erasure}. */
     ERASE,
-    /** Whether it has, or will compute, a state that includes a call. */
-    WITNESS,
-    /** Answers when its instance of an object includes a call. */
-    CATCH_UP,
     /** It is to copy the states that it cannot compute, because the sender is about to stop. */
     COPY,
     /** Refused unless it has the call of an entry, and has not made it. */

@@ -25,13 +25,18 @@ final class Callers {
         byPlace.put(place, new Caller(call, done, null));
     }
 
-    /** Passes on the instance's outcome, unless it contradicts the log. Returns whether the call was waiting. */
-    boolean executed(long place, Replica replica, Outcome outcome) {
+    /** Returns null unless the call at a place waits. */
+    Command.@Nullable Call call(long place) {
+        Caller caller = byPlace.get(place);
+        return caller == null ? null : caller.call;
+    }
+
+    /** Passes on the instance's outcome, unless it contradicts the log. */
+    void executed(long place, Replica replica, Outcome outcome) {
         Caller caller = byPlace.remove(place);
         if (caller != null && (caller.threw == null || caller.threw == (outcome.failure() != null))) {
             caller.done.accept(replica, outcome);
         }
-        return caller != null;
     }
 
     /** Passes on the results of a decision. An exception is not in the log, so its caller gets the instance's. */
@@ -39,7 +44,7 @@ final class Callers {
         for (Command.Decide.Result each : decision.results()) {
             Caller caller = byPlace.remove(each.place());
             if (caller != null && each.encoded().length > 0) {
-                listener.decided(caller.call, each.encoded(), decision.outcome().hasState() ? 0 : each.place());
+                listener.decided(caller.call, each.encoded());
             } else if (caller != null) {
                 byPlace.put(each.place(), new Caller(caller.call, caller.done, each.threw()));
             }

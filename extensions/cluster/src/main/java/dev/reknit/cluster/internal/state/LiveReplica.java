@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * it, tasks queue up here, and a worker runs them in order. The lock order is the instance's lock, then the monitor of
  * the {@link ReplicatedState}, which guards this class.
  *
+ * <p>The worker also runs <i>proposals</i>, which keep the instance's lock while they wait for the log. They run without
+ * the monitor, and the lock is released between them so that readers get their turn.
+ *
  * <p>A keyed instance is held weakly unless it has unsaved calls, so it is passivated once nothing refers to it.
  */
 public final class LiveReplica {
@@ -39,6 +42,13 @@ public final class LiveReplica {
     private final long constructedMillis = System.currentTimeMillis();
     private @Nullable Replica pinned;
     private volatile CompletableFuture<Boolean> drained = IDLE;
+    private @Nullable Consumer<Replica> proposal;
+
+    /** Whether a worker holds the instance's lock. */
+    private volatile boolean working;
+
+    /** The call that a proposal is executing; null if there is none. */
+    private volatile @Nullable Execution execution;
 
     /** The state that the constructor left; null until it is needed, or if it cannot be encoded. */
     private volatile byte @Nullable [] initial;
@@ -48,6 +58,8 @@ public final class LiveReplica {
 
     /** The log index at which the application first used it as an existing object. */
     private volatile long usedAt = Long.MAX_VALUE;
+
+    private record Execution(long place, long sinceNanos) {}
 
     LiveReplica(Replica replica, Object monitor) {
         this.monitor = monitor;
@@ -72,40 +84,94 @@ public final class LiveReplica {
         }
     }
 
-    /** Runs a task with the instance's lock: now if that is free, otherwise later. */
+    Object monitor() {
+        return monitor;
+    }
+
+    /** Runs a task with the instance's lock: now if that is free, otherwise on a worker. */
     void submit(Consumer<Replica> task) {
         Replica replica = get();
         if (replica != null && (isBusy() || !replica.tryExclusively(LOCK_NANOS, () -> task.accept(replica)))) {
-            boolean unused = defer(task);
+            backlog.add(task);
+            startWorker(replica);
         }
     }
 
-    /** Runs a task with the instance's lock on a worker. Returns false if the instance was collected. */
-    boolean defer(Consumer<Replica> task) {
+    /** Runs a proposal on a worker, after the queued tasks. It replaces one that has not started. */
+    void propose(Consumer<Replica> task) {
         Replica replica = get();
-        if (replica == null) {
-            return false;
+        if (replica != null) {
+            proposal = task;
+            startWorker(replica);
         }
-        backlog.add(task);
+    }
+
+    private void startWorker(Replica replica) {
         if (!isBusy()) {
             drained = new CompletableFuture<>();
-            WORKERS.execute(() -> replica.exclusively(() -> drain(replica)));
+            WORKERS.execute(() -> replica.exclusively(() -> work(replica)));
         }
-        return true;
     }
 
-    /** Runs the queued tasks. The caller holds the instance's lock. */
+    private void work(Replica replica) {
+        working = true;
+        try {
+            Consumer<Replica> task;
+            synchronized (monitor) {
+                runBacklog(replica);
+                task = proposal;
+                proposal = null;
+            }
+            if (task != null) {
+                task.accept(replica);
+            }
+        } finally {
+            execution = null;
+            drain(replica);
+            working = false;
+        }
+    }
+
+    /** Runs the queued tasks, and leaves a proposal to a worker. The caller holds the instance's lock. */
     void drain(Replica replica) {
         synchronized (monitor) {
-            while (!backlog.isEmpty()) {
-                backlog.remove().accept(replica);
-            }
+            runBacklog(replica);
             drained.complete(true);
+            if (proposal != null) {
+                startWorker(replica);
+            }
+        }
+    }
+
+    private void runBacklog(Replica replica) {
+        while (!backlog.isEmpty()) {
+            backlog.remove().accept(replica);
         }
     }
 
     boolean isBusy() {
         return !drained.isDone();
+    }
+
+    /** Returns whether a worker holds the instance's lock. Needs no lock. */
+    public boolean isWorking() {
+        return working;
+    }
+
+    /** Returns whether tasks wait for a method of the application to release the instance's lock. Needs no lock. */
+    public boolean isBlocked() {
+        return isBusy() && !working;
+    }
+
+    /** Notes that a proposal starts to execute a call; {@link Decisions#NONE} after the last one. */
+    void executing(long place) {
+        execution = place == Decisions.NONE ? null : new Execution(place, System.nanoTime());
+    }
+
+    /** Returns the call that a proposal has been executing for longer than a limit, or {@link Decisions#NONE}. */
+    long hangingCall(long limitNanos) {
+        Execution current = execution;
+        return current != null && System.nanoTime() - current.sinceNanos > limitNanos ? current.place : Decisions.NONE;
     }
 
     /** Waits for the tasks queued so far. Returns false on a timeout or interrupt. Needs no lock. */

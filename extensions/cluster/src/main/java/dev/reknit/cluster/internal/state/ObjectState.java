@@ -4,7 +4,6 @@ import dev.reknit.cluster.internal.protocol.Command;
 import dev.reknit.cluster.internal.protocol.Messages;
 import dev.reknit.cluster.internal.protocol.RecordedOutcome;
 import dev.reknit.cluster.internal.protocol.Wire;
-import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.store.ReplicatedStore.Outcome;
 import dev.reknit.runtime.store.ReplicatedStore.Replica;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;
@@ -17,24 +16,34 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * This member's copy of one object: an encoded state, the calls since then, and the application's instance if there is
  * one. Without an instance the object is <i>passive</i>, and {@code Compaction} folds its calls into the state.
  *
- * <p>The state and the instance hold only outcomes that are certain to be the callers'. The instance therefore halts
- * before a call that waits for a decision, or whose outcome it cannot reproduce, until {@code Outcomes} moves it on.
- * Guarded by the monitor of the {@link ReplicatedState}, except for the volatile fields.
+ * <p>The state and the instance hold only outcomes that the log has recorded. The instance therefore halts before a call
+ * that waits for a decision, and before one whose recorded outcome it cannot reproduce (a <i>gap</i>), until {@code
+ * Outcomes} moves it on. Guarded by the monitor of the {@link ReplicatedState}, except for the volatile fields.
  */
 public final class ObjectState {
     /** Larger states are encoded only for snapshots and comparisons. */
     private static final int SMALL_BYTES = 64 << 10;
 
+    /** A proposal carries a state up to this size, so that no member depends on the one that computed it. */
+    private static final int MAX_LOGGED_BYTES = 16 << 10;
+
+    /** The same limit while members compute different outcomes, and would otherwise copy the state after each call. */
+    private static final int MAX_LOGGED_BYTES_WHILE_DIFFERING = 1 << 20;
+
     private static final int MAX_PROPOSED_CALLS = 1_000;
+
+    /** The value of {@link #haltedAt} while the instance has yet to load the state. */
+    private static final long LOADING = -1;
 
     private final Member object;
     private final ReplicatedState.Listener listener;
@@ -47,27 +56,45 @@ public final class ObjectState {
     /** The place of the last call in {@link #saved}. */
     private long savedIndex;
 
+    /** The size of the state when it was last encoded. */
+    private int stateBytes;
+
     /** Rises when the history is rewritten, which invalidates states computed from it. */
     private int revision;
 
     private boolean saveFailed;
     private boolean standInFailed;
+
+    /** Whether it was removed, or replaced by a snapshot. Its instance then belongs to its successor. */
+    private boolean retired;
+
     private @Nullable LiveReplica live;
     private volatile @Nullable Stuck stuck;
 
     /** Whether the instance has to load the saved state before it executes another call. */
     private boolean stale;
 
+    /** Whether the instance has executed calls since it loaded the state. */
+    private boolean evolved;
+
     /** How many of the later calls the instance holds. */
     private int reached;
 
-    /** The place of the call before which the instance has halted. */
+    /** The place of the first call that the instance does not hold. */
     private volatile long haltedAt = Decisions.NONE;
 
-    /** The place of the first call of a recorded outcome that the instance has failed to reproduce. */
-    private long overruledAt = Decisions.NONE;
+    /** Completes when {@link #haltedAt} is next set; null while nobody waits. */
+    private final AtomicReference<@Nullable CompletableFuture<Boolean>> moved = new AtomicReference<>();
 
-    /** Whether the instance has met a call of another variant since that was last reported. */
+    /** The first call of a recorded outcome that the instance has failed to reproduce, and when that happened. */
+    private volatile long overruledAt = Decisions.NONE;
+
+    private volatile long overruledNanos;
+
+    /** When the first undecided call became the first. */
+    private volatile long undecidedNanos = System.nanoTime();
+
+    /** Whether the instance has failed to reproduce an outcome since that was last reported. */
     private boolean differs;
 
     /** Completes when it is repaired; null unless it has diverged. */
@@ -101,26 +128,24 @@ public final class ObjectState {
     }
 
     /**
-     * The object at one place of the log, for use without the monitor.
+     * The object up to its last decided call, for use without the monitor.
      *
+     * @param recorded the outcomes of the last calls in {@code saved}; any before them predate recorded outcomes
      * @param executed whether an instance of the application executed its last call here
      * @param answered ranks the members by who last gave a result to a caller
-     * @param comparedFrom as {@link Decisions#comparedFrom}
      */
-    public record View(ObjectState of, Saved saved, int revision, boolean executed, long answered, long comparedFrom) {
+    public record View(
+            ObjectState of,
+            Saved saved,
+            List<RecordedOutcome> recorded,
+            int revision,
+            boolean executed,
+            long answered) {
         public long lastIndex() {
             List<TimedCall> later = saved.later();
             return later.isEmpty() ? saved.index() : later.get(later.size() - 1).index();
         }
     }
-
-    /**
-     * A call whose outcome the instance needs from another member.
-     *
-     * @param variant of the instances that can compute it
-     * @param recorded whether the log has a hash of the outcome
-     */
-    public record Gap(long place, long variant, boolean recorded) {}
 
     ObjectState(Member object, Saved from, boolean original, ReplicatedState.Listener listener) {
         this.object = object;
@@ -128,6 +153,7 @@ public final class ObjectState {
         this.original = original;
         this.saved = from.state();
         this.savedIndex = from.index();
+        this.stateBytes = saved.length;
         this.later = new ArrayList<>(from.later());
     }
 
@@ -145,20 +171,18 @@ public final class ObjectState {
     }
 
     /** Returns null unless it has stopped. */
-    @Nullable
-    public Stuck stuck() {
+    public @Nullable Stuck stuck() {
         return stuck;
     }
 
     /** Returns the repair to wait for; null unless it has diverged. */
-    @Nullable
-    public CompletableFuture<Boolean> repaired() {
+    public @Nullable CompletableFuture<Boolean> repaired() {
         return repaired;
     }
 
     /**
-     * Returns whether it has calls from a snapshot, and the other members were not yet asked for their result. The
-     * application's code may have changed since those calls returned.
+     * Returns whether a snapshot has left it calls without a recorded outcome, and the other members were not yet asked
+     * for their result. The application's code may have changed since those calls returned.
      */
     public boolean isUnconfirmed() {
         return unconfirmed;
@@ -168,15 +192,15 @@ public final class ObjectState {
         unconfirmed = value;
     }
 
+    /** Returns whether it has calls from before the cluster recorded outcomes. */
+    boolean hasUnrecordedCalls() {
+        return hasCalls() && later.get(0).index() < decisions.recordedFrom();
+    }
+
     // ---- the application's instance
 
     public boolean isPassive() {
         return live == null || live.get() == null;
-    }
-
-    /** Returns whether tasks wait for the lock of the instance. */
-    public boolean isBusy() {
-        return live != null && live.isBusy();
     }
 
     void attach(LiveReplica constructed) {
@@ -189,14 +213,27 @@ public final class ObjectState {
         save();
         live = null;
         stuck = null;
-        haltedAt = Decisions.NONE;
+        overruledAt = Decisions.NONE;
         callers.dropUpTo(Decisions.NONE);
+        haltAt(Decisions.NONE);
+    }
+
+    /** Notes that it was removed or replaced, and wakes all who wait for it. */
+    void retire() {
+        retired = true;
+        endDivergence();
+        haltAt(haltedAt);
     }
 
     /** Loads the instance from the state and the calls. */
     public void reload() {
-        stale = true;
+        markStale();
         advanceSoon();
+    }
+
+    private void markStale() {
+        stale = true;
+        haltedAt = live == null ? Decisions.NONE : LOADING;
     }
 
     private void advanceSoon() {
@@ -227,13 +264,32 @@ public final class ObjectState {
         } catch (RuntimeException | LinkageError | VirtualMachineError failure) {
             stop(place, failure);
         }
-        haltedAt = nextPlace();
         if (stuck != null) {
             callers.abandon(replica);
         } else if (later.isEmpty()) {
             instance.unpin();
         }
+        haltAt(nextPlace());
         return isUsable();
+    }
+
+    private void haltAt(long place) {
+        haltedAt = place;
+        CompletableFuture<Boolean> awaited = moved.getAndSet(null);
+        if (awaited != null) {
+            awaited.complete(true);
+        }
+    }
+
+    /** Returns whether the instance lacks a call up to a place, and has not stopped. Needs no lock. */
+    public boolean isBehind(long place) {
+        long halted = haltedAt;
+        return halted <= place && (halted == LOADING || stuck == null);
+    }
+
+    /** Returns a future that completes when {@link #isBehind} may have changed. Needs no lock. */
+    public CompletableFuture<Boolean> nextMove() {
+        return Objects.requireNonNull(moved.updateAndGet(known -> known == null ? new CompletableFuture<>() : known));
     }
 
     private boolean isUsable() {
@@ -241,69 +297,74 @@ public final class ObjectState {
     }
 
     private long nextPlace() {
-        return reached < later.size() ? later.get(reached).index() : Decisions.NONE;
+        return placeAt(reached);
     }
 
     private void load(LiveReplica instance, Replica replica) {
         stale = false;
+        evolved = false;
         reached = 0;
         overruledAt = Decisions.NONE;
         instance.load(replica, saved);
         stuck = null;
     }
 
-    /** Takes the instance past its next call; returns false if that has to wait. */
+    /** Takes the instance past its next call, or marks it as stale. Returns false if it has to wait. */
     private boolean step(LiveReplica instance, Replica replica, long upTo) {
         TimedCall next = later.get(reached);
         long place = next.index();
-        boolean own = OrderedCalls.isOfVariant(next, replica.variant());
         RecordedOutcome recorded = decisions.covering(place);
-        differs |= !own;
         if (place >= decisions.undecidedFrom() || (recorded != null && recorded.last() > upTo)) {
             return false;
-        } else if (recorded == null && own) {
-            Outcome outcome = replica.make(next.call(), next.millis());
-            reached++;
-            if (callers.executed(place, replica, outcome) && instance.existedAt(next.millis())) {
-                executed = place;
-            }
+        } else if (recorded == null) {
+            pass(instance, replica, List.of(replica.make(next.call(), next.millis())));
             return true;
-        } else if (recorded != null
-                && recorded.first() == place
-                && place != overruledAt
-                && reproduce(replica, recorded)) {
+        } else if (place != overruledAt && reproduce(instance, replica, recorded)) {
             return true;
         }
         RecordedOutcome withState = decisions.stateIncluding(place);
         if (withState != null) {
             rewrite(withState.state(), withState.last());
+        } else if (evolved && !replica.isSpoiled() && encode(instance, replica)) {
+            // The proposer may have loaded the state here, which changes the classes and the order of some collections.
+            markStale();
         }
-        return withState != null;
+        return stale;
     }
 
-    private boolean reproduce(Replica replica, RecordedOutcome recorded) {
-        List<TimedCall> calls = unreached(each -> each.index() <= recorded.last());
+    /** Notes that the instance has executed its next calls, and passes on their outcomes. */
+    private void pass(LiveReplica instance, Replica replica, List<Outcome> outcomes) {
+        for (Outcome each : outcomes) {
+            TimedCall call = later.get(reached++);
+            callers.executed(call.index(), replica, each);
+            executed = instance.existedAt(call.millis()) ? call.index() : executed;
+        }
+        evolved = true;
+    }
+
+    private boolean reproduce(LiveReplica instance, Replica replica, RecordedOutcome recorded) {
+        List<TimedCall> calls = List.copyOf(later.subList(reached, countUpTo(recorded.last())));
         List<Outcome> outcomes = new ArrayList<>();
-        boolean same = Trials.reproduce(replica, calls, recorded, outcomes);
-        for (int i = 0; i < calls.size(); i++) {
-            differs |= !OrderedCalls.isOfVariant(calls.get(i), replica.variant());
-            if (same || outcomes.get(i).failure() != null) {
-                boolean unused = callers.executed(calls.get(i).index(), replica, outcomes.get(i));
+        try {
+            if (Trials.reproduce(replica, calls, recorded, outcomes)) {
+                pass(instance, replica, outcomes);
+                return true;
+            }
+        } catch (Trials.Unexecutable call) {
+            if (decisions.stateIncluding(recorded.first()) == null) {
+                throw call;
             }
         }
-        if (same) {
-            reached += calls.size();
-        } else {
-            overruledAt = recorded.first();
-            listener.overruled(object);
+        for (int i = 0; i < outcomes.size(); i++) {
+            if (outcomes.get(i).failure() != null) {
+                callers.executed(calls.get(i).index(), replica, outcomes.get(i));
+            }
         }
-        return same;
-    }
-
-    private List<TimedCall> unreached(Predicate<TimedCall> condition) {
-        return later.subList(reached, later.size()).stream()
-                .takeWhile(condition)
-                .toList();
+        overruledNanos = System.nanoTime();
+        overruledAt = recorded.first();
+        differs = true;
+        listener.overruled(object);
+        return false;
     }
 
     private void stop(long index, Throwable why) {
@@ -318,127 +379,155 @@ public final class ObjectState {
         return failure instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(failure);
     }
 
-    /** Records a call. If there is an instance, executes it now or later; {@code done} gets null if it cannot. */
-    void apply(Command.Call origin, TimedCall call, BiConsumer<Replica, @Nullable Outcome> done) {
+    /**
+     * Records a call. If there is an instance, executes it now or later.
+     *
+     * @param needsDecision false while the cluster's protocol records no outcomes
+     * @param done gets the instance's outcome unless the log has the result, or null if the instance has stopped
+     */
+    void apply(
+            Command.Call origin, TimedCall call, boolean needsDecision, BiConsumer<Replica, @Nullable Outcome> done) {
         later.add(call);
-        decisions.called(call.index(), call.millis(), OrderedCalls.variantOf(call.call()));
         if (calls++ == 0) {
             firstNanos = System.nanoTime();
         }
         if (live != null) {
             callers.add(call.index(), origin, done);
+            haltedAt = Math.min(haltedAt, call.index());
+        }
+        if (needsDecision && decisions.undecidedFrom() == Decisions.NONE) {
+            awaitDecision(call.index());
+        }
+        if (!needsDecision || stuck != null) {
             advanceSoon();
         }
     }
 
-    // ---- while variants differ
+    // ---- decisions
 
-    /** Applies a decision, unless another came first. */
-    void decide(Command.Decide decision, long place) {
-        if (!decisions.decide(decision, place, lastIndex())) {
+    /** Makes a call the first undecided one. Its caller's member proposes the outcome. */
+    private void awaitDecision(long place) {
+        undecidedNanos = System.nanoTime();
+        decisions.undecidedFrom(place);
+        proposeIfOwn();
+    }
+
+    private void proposeIfOwn() {
+        Command.Call first = callers.call(decisions.undecidedFrom());
+        if (first != null && listener.isAwaited(first)) {
+            propose();
+        }
+    }
+
+    /** Returns whether the instance has waited longer than a limit for the decision of a call. Needs no lock. */
+    public boolean isOverdue(long limitNanos) {
+        long undecided = decisions.undecidedFrom();
+        return undecided != Decisions.NONE && haltedAt == undecided && System.nanoTime() - undecidedNanos > limitNanos;
+    }
+
+    /**
+     * Proposes the outcome of the undecided calls, if the instance holds all earlier ones. That happens on a worker, so
+     * that the calls see neither the interrupt nor the thread locals of a caller.
+     */
+    public void propose() {
+        LiveReplica instance = live;
+        if (instance != null && isUsable()) {
+            instance.propose(replica -> propose(instance, replica));
+        }
+    }
+
+    /** Runs without the monitor. The calls stay uncommitted until the log has decided, so they are executed only once. */
+    private void propose(LiveReplica instance, Replica replica) {
+        List<TimedCall> undecided;
+        int maxStateBytes;
+        synchronized (instance.monitor()) {
+            if (retired
+                    || live != instance
+                    || !advance(instance, replica, lastIndex())
+                    || nextPlace() == Decisions.NONE
+                    || nextPlace() != decisions.undecidedFrom()) {
+                return;
+            }
+            undecided = List.copyOf(later.subList(reached, Math.min(later.size(), reached + MAX_PROPOSED_CALLS)));
+            int limit = decisions.isDiffering(undecided.get(0).millis())
+                    ? MAX_LOGGED_BYTES_WHILE_DIFFERING
+                    : MAX_LOGGED_BYTES;
+            maxStateBytes = stateBytes <= limit && !saveFailed ? limit : 0;
+        }
+        try {
+            Trials.propose(replica, undecided, maxStateBytes, instance::executing, proposal -> {
+                instance.executing(Decisions.NONE);
+                listener.propose(proposal.decision());
+                synchronized (instance.monitor()) {
+                    return commit(instance, replica, proposal);
+                }
+            });
+        } catch (RuntimeException | LinkageError | VirtualMachineError failure) {
+            synchronized (instance.monitor()) {
+                // Another member may have decided the calls meanwhile.
+                if (!retired && decisions.undecidedFrom() == undecided.get(0).index()) {
+                    stop(undecided.get(0).index(), failure);
+                    advanceSoon();
+                }
+            }
+        }
+    }
+
+    /** Returns whether the log has accepted a proposal, or an equal one of another member. */
+    private boolean commit(LiveReplica instance, Replica replica, Trials.Proposal proposal) {
+        RecordedOutcome own = proposal.decision().outcome();
+        RecordedOutcome recorded = decisions.covering(own.first());
+        stateBytes = proposal.stateBytes() > 0 ? proposal.stateBytes() : stateBytes;
+        if (retired || stale || !isUsable() || recorded == null || !recorded.isSameAs(own)) {
+            return false;
+        }
+        pass(instance, replica, proposal.outcomes());
+        answered(own.last(), true);
+        haltAt(nextPlace());
+        return true;
+    }
+
+    /** Applies a proposal, unless it is not of exactly the first undecided calls. */
+    void decide(Command.Decide decision) {
+        int first = countUpTo(decisions.undecidedFrom() - 1);
+        List<Command.Decide.Result> results = decision.results();
+        if (IntStream.range(0, results.size()).anyMatch(i -> results.get(i).place() != placeAt(first + i))) {
             return;
         }
         RecordedOutcome outcome = decision.outcome();
+        long next = placeAt(first + results.size());
+        decisions.record(outcome);
         callers.decided(decision, listener);
-        if (outcome.last() <= savedIndex) {
-            decisions.forgetUpTo(savedIndex);
-        } else if (outcome.hasState() && stuck != null) {
-            replace(outcome.state(), outcome.last());
-        } else if (outcome.hasState() && (isPassive() || repaired != null)) {
+        if (outcome.hasState() && (isPassive() || !isUsable())) {
             rewrite(outcome.state(), outcome.last());
             endDivergence();
         }
+        decisions.undecidedFrom(next);
         advanceSoon();
+        awaitDecision(next);
     }
 
-    /**
-     * Returns whether the instance has halted at or before a place. Needs no lock.
-     *
-     * @param undecidedToo whether a call counts that waits for a decision, and so has not returned
-     */
-    public boolean isHalted(long place, boolean undecidedToo) {
-        long halted = haltedAt;
-        return halted <= place && (undecidedToo || halted < decisions.undecidedFrom()) && isUsable();
+    /** Returns the call whose outcome the instance needs from another member, or {@link Decisions#NONE}. Needs no lock. */
+    public long gap() {
+        long overruled = overruledAt;
+        return haltedAt == overruled && isUsable() ? overruled : Decisions.NONE;
     }
 
-    /** Returns the call whose outcome only another member can provide; null if the instance needs none. */
-    @Nullable
-    public Gap gap() {
-        long place = nextPlace();
-        if (isPassive() || isBusy() || !isUsable() || place >= decisions.undecidedFrom()) {
-            return null;
-        }
-        RecordedOutcome recorded = decisions.covering(place);
-        return recorded == null
-                ? new Gap(place, OrderedCalls.variantOf(later.get(reached).call()), false)
-                : new Gap(place, recorded.variant(), true);
+    public boolean hasGap() {
+        return gap() != Decisions.NONE;
     }
 
-    /** Returns whether it has a state that includes another member's gap, or an instance that will compute one. */
-    public boolean canFill(Gap gap) {
-        Replica replica = live == null ? null : live.get();
-        return savedIndex >= gap.place
-                || decisions.stateIncluding(gap.place) != null
-                || (replica != null
-                        && stuck == null
-                        && (replica.variant() == gap.variant || isBusy() || nextPlace() > gap.place));
+    /** Returns whether no member has filled the gap within a limit. Needs no lock. */
+    public boolean hasGapFor(long limitNanos) {
+        return hasGap() && System.nanoTime() - overruledNanos > limitNanos;
     }
 
-    /**
-     * Computes the outcome of the calls before which the instance has halted. It runs on a worker, so that the calls see
-     * neither the interrupt nor the thread locals of a caller.
-     *
-     * @param lost a gap that no member can fill; null for the calls that wait for a decision
-     * @return completes with the proposal, or with null if there is nothing to propose now
-     */
-    public CompletableFuture<Command.@Nullable Decide> propose(@Nullable Gap lost) {
-        LiveReplica instance = live;
-        CompletableFuture<Command.@Nullable Decide> proposal = new CompletableFuture<>();
-        if (instance == null
-                || instance.isBusy()
-                || !instance.defer(replica ->
-                        proposal.complete(advance(instance, replica, lastIndex()) ? propose(replica, lost) : null))) {
-            proposal.complete(null);
-        }
-        return proposal;
-    }
-
-    private Command.@Nullable Decide propose(Replica replica, @Nullable Gap lost) {
-        long undecided = decisions.undecidedFrom();
-        List<TimedCall> calls = unreached(each -> lost == null
-                ? each.index() >= undecided
-                : each.index() < undecided
-                        && decisions.covering(each.index()) == null
-                        && OrderedCalls.variantOf(each.call()) == lost.variant);
-        if (calls.isEmpty() || (lost != null && lost.place != nextPlace())) {
-            return null;
-        }
-        try {
-            return Trials.propose(
-                    replica,
-                    calls.subList(0, Math.min(calls.size(), MAX_PROPOSED_CALLS)),
-                    decisions.version(),
-                    saved.length <= Trials.MAX_STATE_BYTES);
-        } catch (RuntimeException | LinkageError | VirtualMachineError failure) {
-            stop(nextPlace(), failure);
-            callers.abandon(replica);
-            return null;
-        }
-    }
-
-    /** Returns the variant of the instance, or else of the last caller; 0 if it is unknown. */
-    public long variant() {
-        Replica replica = live == null ? null : live.get();
-        return replica == null ? decisions.variant() : replica.variant();
-    }
-
-    public boolean isAffectedByVariants() {
-        return differs || haltedAt != Decisions.NONE;
-    }
-
-    /** Returns whether to report that the instance has another variant than its callers. */
+    /** Returns whether to ask the other members to put this large object's state into their proposals. */
     public boolean takeDifference(long millis) {
-        boolean due = differs && decisions.expiresSoon(millis);
+        boolean due = differs
+                && stateBytes > MAX_LOGGED_BYTES
+                && stateBytes <= MAX_LOGGED_BYTES_WHILE_DIFFERING
+                && decisions.expiresSoon(millis);
         differs = false;
         return due;
     }
@@ -462,14 +551,14 @@ public final class ObjectState {
         }
     }
 
-    /** Does so even if there were no calls, and passes on the result if it includes all calls so far. */
+    /** Does so even if there were no calls, and passes on the result if it includes exactly the calls decided so far. */
     void save(Consumer<View> then) {
         LiveReplica instance = live;
-        long upTo = lastIndex();
+        long upTo = lastDecided();
         if (instance != null) {
             instance.submit(replica -> {
                 if (advance(instance, replica, upTo) && encode(instance, replica) && savedIndex == upTo) {
-                    then.accept(new View(this, state(), revision, executed == upTo, answered, Decisions.NONE));
+                    then.accept(new View(this, state(), List.of(), revision, executed == upTo, answered));
                 }
             });
         }
@@ -481,7 +570,7 @@ public final class ObjectState {
             if (replica.isSpoiled()) {
                 return false;
             }
-            replace(state, reached == 0 ? savedIndex : later.get(reached - 1).index());
+            replace(state, reached == 0 ? savedIndex : placeAt(reached - 1));
             if (later.isEmpty()) {
                 instance.unpin();
             }
@@ -495,17 +584,41 @@ public final class ObjectState {
 
     // ---- the history
 
+    private long placeAt(int position) {
+        return position < later.size() ? later.get(position).index() : Decisions.NONE;
+    }
+
+    /** Returns how many of the later calls are at or before a place. */
+    private int countUpTo(long place) {
+        int low = 0;
+        for (int high = later.size(); low < high; ) {
+            int middle = (low + high) >>> 1;
+            if (placeAt(middle) <= place) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
     private long lastIndex() {
-        return later.isEmpty() ? savedIndex : later.get(later.size() - 1).index();
+        return later.isEmpty() ? savedIndex : placeAt(later.size() - 1);
+    }
+
+    private long lastDecided() {
+        int decided = countUpTo(decisions.undecidedFrom() - 1);
+        return decided == 0 ? savedIndex : placeAt(decided - 1);
     }
 
     private void replace(byte[] state, long index) {
         saved = Arrays.equals(saved, state) ? saved : state; // Hashes are cached by the array.
         savedIndex = index;
-        int before = later.size();
-        later.removeIf(each -> each.index() <= index);
+        stateBytes = state.length;
+        int folded = countUpTo(index);
+        later.subList(0, folded).clear();
         later.trimToSize();
-        reached = Math.max(0, reached - (before - later.size()));
+        reached = Math.max(0, reached - folded);
         decisions.forgetUpTo(index);
         callers.dropUpTo(index);
         saveFailed = false;
@@ -519,7 +632,7 @@ public final class ObjectState {
         executed = -1;
         answered = 0;
         unconfirmed = false;
-        stale = true;
+        markStale();
     }
 
     public boolean hasCalls() {
@@ -528,12 +641,12 @@ public final class ObjectState {
 
     /** Returns whether it is worth folding its calls into the state before a snapshot is due. */
     public boolean isCheapToSave() {
-        return saved.length <= SMALL_BYTES && !saveFailed && !isBusy();
+        return stateBytes <= SMALL_BYTES && !saveFailed && (live == null || !live.isBlocked());
     }
 
-    /** Returns whether it has calls that no instance will fold into the state. */
+    /** Returns whether it has decided calls that no instance will fold into the state. */
     public boolean needsCompaction() {
-        return hasCalls() && isPassive() && repaired == null;
+        return placeAt(0) < decisions.undecidedFrom() && isPassive() && repaired == null;
     }
 
     public boolean hasStandInFailed() {
@@ -552,23 +665,35 @@ public final class ObjectState {
         }
     }
 
-    /** Returns whether it has the call of an entry, and has not executed it. */
+    /** Returns whether it has the call of an entry, and has neither executed it nor a state that includes it. */
     public boolean hasUnmade(long index) {
         Stuck stopped = stuck;
-        return (isPassive() || (stopped != null && stopped.index == index) || (stopped == null && haltedAt == index))
-                && later.stream().anyMatch(each -> each.index() == index);
+        return (isPassive() || (stopped == null ? haltedAt == index : stopped.index == index)) && isSkippable(index);
     }
 
-    /** Drops the call of an entry; returns false if it has none. */
+    private boolean isSkippable(long index) {
+        int count = countUpTo(index);
+        return count > 0 && placeAt(count - 1) == index && decisions.stateIncluding(index) == null;
+    }
+
+    /**
+     * Lets the object continue past a call. If the call has a recorded outcome, only that is dropped, together with all
+     * later ones, and the calls are decided again. Otherwise the call is dropped. Returns false if it has no such call.
+     */
     boolean skip(long index) {
-        boolean had = later.removeIf(each -> each.index() == index);
-        if (had) {
-            decisions.skipped(index);
-            revision++;
-            standInFailed = false;
-            reload();
+        if (!isSkippable(index)) {
+            return false;
         }
-        return had;
+        if (decisions.covering(index) == null) {
+            later.remove(countUpTo(index) - 1);
+        }
+        long first = decisions.revokeFrom(index);
+        revision++;
+        standInFailed = false;
+        decisions.undecidedFrom(placeAt(countUpTo(first - 1)));
+        reload();
+        proposeIfOwn();
+        return true;
     }
 
     /** Stops executing calls until it is repaired. */
@@ -580,17 +705,20 @@ public final class ObjectState {
 
     /** Continues from another member's state, whose calls this member has applied. Returns false if it cannot now. */
     public boolean adopt(Saved other) {
-        if (other.index() < savedIndex || other.index() >= decisions.undecidedFrom() || isBusy()) {
+        if (other.index() < savedIndex
+                || other.index() >= decisions.undecidedFrom()
+                || (live != null && live.isBusy())) {
             return false;
         }
         rewrite(other.state(), other.index());
         endDivergence();
         advanceSoon();
+        proposeIfOwn();
         return true;
     }
 
     /** Wakes the callers that wait for a repair. */
-    void endDivergence() {
+    private void endDivergence() {
         CompletableFuture<Boolean> awaited = repaired;
         repaired = null;
         if (awaited != null) {
@@ -605,25 +733,32 @@ public final class ObjectState {
     }
 
     /** Returns the encoded state without the calls since then. */
-    Saved state() {
+    private Saved state() {
         return new Saved(saved, savedIndex, List.of());
     }
 
     View view() {
-        Saved all = new Saved(saved, savedIndex, List.copyOf(later));
-        return new View(this, all, revision, executed == lastIndex(), answered, decisions.comparedFrom());
+        List<TimedCall> decided = List.copyOf(later.subList(0, countUpTo(decisions.undecidedFrom() - 1)));
+        Saved all = new Saved(saved, savedIndex, decided);
+        return new View(this, all, decisions.recorded(), revision, executed == lastDecided(), answered);
     }
 
-    /** Returns the whole object, with as few calls as possible. */
-    Saved saved() {
+    /** Returns the object for a backup or a recovery: the newest state that it knows, and all calls after that. */
+    Saved export() {
         save();
-        return view().saved;
+        Saved base = decisions.recorded().stream()
+                .filter(RecordedOutcome::hasState)
+                .map(each -> new Saved(each.state(), each.last(), List.of()))
+                .reduce(state(), (earlier, each) -> each);
+        int included = base.index() == savedIndex ? 0 : countUpTo(base.index());
+        return new Saved(base.state(), base.index(), List.copyOf(later.subList(included, later.size())));
     }
 
     /** Writes it into a snapshot. */
     void write(DataOutput to) throws IOException {
+        save();
         Wire.write(object, to);
-        Wire.write(saved(), to);
+        Wire.write(new Saved(saved, savedIndex, later), to);
         calls = 0;
     }
 }

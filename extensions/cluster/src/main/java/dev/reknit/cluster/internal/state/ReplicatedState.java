@@ -29,7 +29,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -111,6 +110,9 @@ public final class ReplicatedState {
     /** How many calls have followed another one within an entry. */
     private volatile long batched;
 
+    /** How many proposals this process has applied. */
+    private volatile long proposals;
+
     private volatile int protocol = Protocol.INITIAL;
 
     private @Nullable Sample sample;
@@ -134,12 +136,16 @@ public final class ReplicatedState {
          */
         boolean made(Call call, Outcome outcome, @Nullable Replica replica);
 
-        /**
-         * The log has the result of a call.
-         *
-         * @param unsharedAt its place if the log has only a hash of its effect, otherwise 0
-         */
-        default void decided(Call call, byte[] result, long unsharedAt) {}
+        /** The log has the result of a call. */
+        default void decided(Call call, byte[] result) {}
+
+        /** Returns whether a caller in this process waits for a call. */
+        default boolean isAwaited(Call call) {
+            return false;
+        }
+
+        /** Appends a proposal, and waits a limited time until it is applied here. Is called without the monitor. */
+        default void propose(Command.Decide proposal) {}
 
         /** This member's instance computes another outcome than the recorded one, which replaces it. */
         default void overruled(Member object) {}
@@ -194,7 +200,7 @@ public final class ReplicatedState {
         } else if (command instanceof Command.Imported imported) {
             imports.addAll(imported.fingerprints());
         } else if (command instanceof Command.Decide decide) {
-            with(find(decide.object()), each -> each.decide(decide, place(index)));
+            decide(decide);
         } else if (command instanceof Command.Differ differ) {
             differ.objects()
                     .forEach(object ->
@@ -208,9 +214,9 @@ public final class ReplicatedState {
     @SuppressWarnings("NonAtomicVolatileUpdate") // It has the monitor.
     private byte[] make(long index, Command.Batch batch, boolean answered) {
         List<byte[]> results = new ArrayList<>();
-        for (Call each : batch.calls()) {
+        for (Command each : batch.commands()) {
             batched += results.isEmpty() ? 0 : 1;
-            results.add(Objects.requireNonNullElse(make(place(index), each, answered), Wire.NOTHING));
+            results.add(apply(index, each, answered).result());
         }
         return answered ? Answer.joined(results) : Wire.NOTHING;
     }
@@ -238,20 +244,30 @@ public final class ReplicatedState {
         }
         changed.add(object);
         byte[] @Nullable [] result = {null}; // Stays null if the call is queued; the caller's member computes its own.
-        object.apply(call, new TimedCall(place, millis, call.call()), (replica, outcome) -> {
-            ObjectState.Stuck stuck = object.stuck();
-            if (outcome == null) {
-                if (stuck != null) {
-                    fail(call, new OutcomeUnknownException("The call is in the log, but " + stuck, stuck.why()));
-                }
-            } else if (listener.made(call, outcome, replica)) {
-                object.answered(place, true);
-            } else if (answered && outcome.failure() == null) {
-                object.answered(place, false);
-                result[0] = replica.encode(outcome.result());
-            }
-        });
+        object.apply(
+                call, new TimedCall(place, millis, call.call()), protocol >= Protocol.OUTCOMES, (replica, outcome) -> {
+                    ObjectState.Stuck stuck = object.stuck();
+                    if (outcome == null) {
+                        if (stuck != null) {
+                            fail(
+                                    call,
+                                    new OutcomeUnknownException("The call is in the log, but " + stuck, stuck.why()));
+                        }
+                    } else if (listener.made(call, outcome, replica)) {
+                        object.answered(place, true);
+                    } else if (answered && outcome.failure() == null) {
+                        object.answered(place, false);
+                        result[0] = replica.encode(outcome.result());
+                    }
+                });
         return result[0];
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // It has the monitor.
+    private void decide(Command.Decide proposal) {
+        proposals++;
+        with(find(proposal.object()), each -> each.decide(proposal));
+        uncompared = true;
     }
 
     private void advance(long to) {
@@ -307,7 +323,7 @@ public final class ReplicatedState {
             updateKeys(each);
             if (removed != null) {
                 changed.remove(removed);
-                removed.endDivergence();
+                removed.retire();
             }
             LiveReplica instance = live.get(each);
             Replica replica = replica(each);
@@ -335,9 +351,6 @@ public final class ReplicatedState {
     private void sample(long index) {
         Sample taken = new Sample(index, protocol, new ConcurrentLinkedQueue<>());
         for (ObjectState each : objects.values()) {
-            if (each.decisions().isCompared(millis)) {
-                continue; // Each of its calls is compared, and final fields may differ.
-            }
             if (!each.isPassive()) {
                 each.save(taken.objects::add);
             } else if (protocol >= Protocol.REMOVAL && each.repaired() == null) {
@@ -360,6 +373,11 @@ public final class ReplicatedState {
     /** The place that the state is at, given the last entry that it has as a whole: while a call runs, the one before it. */
     public long place(long index) {
         return index + batched;
+    }
+
+    /** Like {@link #place}, but does not advance with the proposals of outcomes. Only differences have a meaning. */
+    public long countCalls(long index) {
+        return place(index) - proposals;
     }
 
     /** By how much places are ahead of indexes; 0 until there is a batch. */
@@ -435,8 +453,16 @@ public final class ReplicatedState {
         return objects.get(object);
     }
 
-    /** Why objects do not go on here. */
-    public List<String> problems() {
+    /** Returns a call that a proposal has been executing for longer than a limit, or {@link Decisions#NONE}. */
+    public long hangingCall(long limitNanos) {
+        return live.values().stream()
+                .mapToLong(each -> each.hangingCall(limitNanos))
+                .min()
+                .orElse(Decisions.NONE);
+    }
+
+    /** Returns why objects have stopped here. {@code gapNanos} is the time allowed for copying a state. */
+    public List<String> problems(long gapNanos) {
         List<String> all = new ArrayList<>();
         objects.forEach((object, state) -> {
             ObjectState.Stuck stuck = state.stuck();
@@ -444,6 +470,8 @@ public final class ReplicatedState {
                 all.add(stuck.toString());
             } else if (state.repaired() != null) {
                 all.add(Messages.text(object) + " has diverged, and waits for the state of another member");
+            } else if (state.hasGapFor(gapNanos)) {
+                all.add("it " + Messages.gap(object, state.gap()));
             }
         });
         return all;
@@ -492,14 +520,18 @@ public final class ReplicatedState {
     /** All objects at one entry. */
     public synchronized Map<Member, Saved> saved() {
         Map<Member, Saved> all = new HashMap<>();
-        objects.forEach((object, state) -> all.put(object, state.saved()));
+        objects.forEach((object, state) -> all.put(object, state.export()));
         return all;
     }
 
     /** Returns an object for another member; null if this member's copy is in doubt. */
     public synchronized @Nullable Saved transferable(Member object) {
         ObjectState known = objects.get(object);
-        return known == null || known.repaired() != null || known.isUnconfirmed() ? null : known.saved();
+        if (known == null || known.repaired() != null || known.isUnconfirmed()) {
+            return null;
+        }
+        known.save();
+        return known.view().saved();
     }
 
     public synchronized ObjectState.View view(ObjectState object) {
@@ -734,7 +766,12 @@ public final class ReplicatedState {
             if (version > WITHOUT_OUTCOMES) {
                 object.decisions().read(from);
             }
-            object.unconfirmed(object.hasCalls());
+            for (long each : givenUp) {
+                if (object.skip(each)) {
+                    listener.skipped(object.object(), each);
+                }
+            }
+            object.unconfirmed(object.hasUnrecordedCalls());
             read.put(object.object(), object);
         }
         Collection<ObjectState> before = objects.values();
@@ -745,7 +782,7 @@ public final class ReplicatedState {
         objects = read;
         snapshotHasCalls = !changed.isEmpty();
         uncompared = !read.isEmpty();
-        before.forEach(ObjectState::endDivergence);
+        before.forEach(ObjectState::retire);
     }
 
     /** Begins before the first entry. */

@@ -1,20 +1,22 @@
 package dev.reknit.cluster.internal.state;
 
+import dev.reknit.StateCaptureException;
 import dev.reknit.cluster.internal.protocol.Command;
 import dev.reknit.cluster.internal.protocol.RecordedOutcome;
 import dev.reknit.cluster.internal.protocol.Wire;
 import dev.reknit.runtime.store.ReplicatedStore.Outcome;
 import dev.reknit.runtime.store.ReplicatedStore.Replica;
+import dev.reknit.runtime.store.ReplicatedStore.Saved;
 import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
 import dev.reknit.runtime.store.ReplicatedStore.Trial;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Executes calls tentatively: to propose their outcome, or to check it against the recorded one. For the lock's holder. */
 public final class Trials {
-    /** A state up to this size is recorded in the log, so that no member depends on the one that computed it. */
-    static final int MAX_STATE_BYTES = 16 << 10;
-
     /** A proposal ends with the call whose result exceeds this in all. A longer result is left out. */
     private static final int MAX_RESULT_BYTES = 1 << 20;
 
@@ -37,44 +39,77 @@ public final class Trials {
     }
 
     /**
-     * Computes the outcome of the first calls, at least one, and rolls them back.
+     * The calls that an instance has executed, and not committed yet.
      *
-     * @param small whether the state is likely to fit into the log
+     * @param outcomes the instance's own results and exceptions, one for each call
+     * @param stateBytes the size of the state; 0 if it was not encoded
      */
-    public static Command.Decide propose(Replica replica, List<TimedCall> calls, long version, boolean small) {
-        List<Command.Decide.Result> results = new ArrayList<>();
-        List<RecordedOutcome> outcome = new ArrayList<>(1);
-        boolean unused = replica.tentatively(trial -> {
-            int bytes = 0;
-            while (results.size() < calls.size() && bytes < MAX_RESULT_BYTES) {
-                Command.Decide.Result result = result(replica, trial, calls.get(results.size()));
-                bytes += result.encoded().length;
-                results.add(result);
+    record Proposal(Command.Decide decision, List<Outcome> outcomes, int stateBytes) {}
+
+    /**
+     * Executes the first calls, at least one, and commits them if their proposal is accepted.
+     *
+     * @param maxStateBytes the size up to which the proposal carries the state; 0 to spare its encoding
+     * @param executing gets the place of each call before it is executed
+     */
+    static void propose(
+            Replica replica,
+            List<TimedCall> calls,
+            int maxStateBytes,
+            LongConsumer executing,
+            Predicate<Proposal> isAccepted) {
+        try {
+            boolean unused = replica.tentatively(
+                    trial -> isAccepted.test(proposal(replica, trial, calls, maxStateBytes, executing)));
+        } catch (Unexecutable call) {
+            List<TimedCall> before =
+                    calls.stream().takeWhile(each -> each.index() < call.place).toList();
+            if (before.isEmpty() || replica.isSpoiled()) {
+                throw call;
             }
-            outcome.add(outcome(replica, trial, calls.subList(0, results.size()), small));
-            return false;
-        });
-        return new Command.Decide(replica.member(), version, outcome.get(0), results);
+            propose(replica, before, maxStateBytes, executing, isAccepted);
+        }
     }
 
-    private static Command.Decide.Result result(Replica replica, Trial trial, TimedCall call) {
-        Outcome outcome = make(trial, call);
+    private static Proposal proposal(
+            Replica replica, Trial trial, List<TimedCall> calls, int maxStateBytes, LongConsumer executing) {
+        List<Command.Decide.Result> results = new ArrayList<>();
+        List<Outcome> outcomes = new ArrayList<>();
+        for (int bytes = 0; results.size() < calls.size() && bytes < MAX_RESULT_BYTES; ) {
+            TimedCall call = calls.get(results.size());
+            executing.accept(call.index());
+            Outcome outcome = make(trial, call);
+            Command.Decide.Result result = result(replica, call, outcome);
+            bytes += result.encoded().length;
+            results.add(result);
+            outcomes.add(outcome);
+            if (outcome.failure() == null && result.encoded().length == 0) {
+                break; // Its caller gets the instance's object, which a later call could change.
+            }
+        }
+        byte[] fingerprint = trial.fingerprint();
+        byte[] state = maxStateBytes > 0 ? save(trial) : Wire.NOTHING;
+        RecordedOutcome outcome = new RecordedOutcome(
+                calls.get(0).index(),
+                calls.get(results.size() - 1).index(),
+                fingerprint,
+                state.length <= maxStateBytes ? state : Wire.NOTHING);
+        return new Proposal(new Command.Decide(replica.member(), outcome, results), outcomes, state.length);
+    }
+
+    private static Command.Decide.Result result(Replica replica, TimedCall call, Outcome outcome) {
         boolean threw = outcome.failure() != null;
         byte[] encoded = threw ? null : replica.encode(outcome.result());
         return new Command.Decide.Result(
                 call.index(), threw, encoded == null || encoded.length > MAX_RESULT_BYTES ? Wire.NOTHING : encoded);
     }
 
-    private static RecordedOutcome outcome(Replica replica, Trial trial, List<TimedCall> calls, boolean small) {
-        long first = calls.get(0).index();
-        long last = calls.get(calls.size() - 1).index();
-        byte[] state = small ? trial.save() : Wire.NOTHING;
-        if (small && state.length <= MAX_STATE_BYTES) {
-            return new RecordedOutcome(first, last, replica.variant(), true, 0, state);
+    private static byte[] save(Trial trial) {
+        try {
+            return trial.save();
+        } catch (StateCaptureException reportedByTheNextSnapshot) {
+            return Wire.NOTHING;
         }
-        long changes = trial.changeHash();
-        return new RecordedOutcome(
-                first, last, replica.variant(), changes == 0, changes == 0 ? trial.stateHash() : changes, Wire.NOTHING);
     }
 
     /**
@@ -85,12 +120,29 @@ public final class Trials {
     static boolean reproduce(Replica replica, List<TimedCall> calls, RecordedOutcome recorded, List<Outcome> outcomes) {
         return replica.tentatively(trial -> {
             calls.forEach(each -> outcomes.add(make(trial, each)));
-            if (recorded.hasState()) {
-                return trial.holds(recorded.state());
-            }
-            return recorded.variant() == replica.variant()
-                    || recorded.hash() == (recorded.ofState() ? trial.stateHash() : trial.changeHash());
+            return trial.matches(recorded.fingerprint());
         });
+    }
+
+    /**
+     * Loads a state into a stand-in, and executes its calls for as long as they have the recorded outcomes.
+     *
+     * @return the state after the last such call; null if there is none
+     */
+    public static @Nullable Saved reproduce(Replica standIn, Saved saved, List<RecordedOutcome> recorded) {
+        standIn.load(saved.state());
+        List<TimedCall> left = saved.later();
+        long reached = saved.index();
+        for (RecordedOutcome each : recorded) {
+            List<TimedCall> calls =
+                    left.stream().takeWhile(call -> call.index() <= each.last()).toList();
+            if (!reproduce(standIn, calls, each, new ArrayList<>())) {
+                break;
+            }
+            left = left.subList(calls.size(), left.size());
+            reached = each.last();
+        }
+        return reached == saved.index() || standIn.isSpoiled() ? null : new Saved(standIn.save(), reached, List.of());
     }
 
     private static Outcome make(Trial trial, TimedCall call) {

@@ -44,8 +44,9 @@ class BatchesTest {
     private record Sent(Peer leader, byte[] entry, CompletableFuture<byte[]> answer) {
         List<Long> numbers() {
             Command command = Command.read(entry);
-            List<Command.Call> calls =
-                    command instanceof Command.Batch batch ? batch.calls() : List.of((Command.Call) command);
+            List<Command.Call> calls = command instanceof Command.Batch batch
+                    ? batch.commands().stream().map(Command.Call.class::cast).toList()
+                    : List.of((Command.Call) command);
             return calls.stream().map(Command.Call::number).toList();
         }
 

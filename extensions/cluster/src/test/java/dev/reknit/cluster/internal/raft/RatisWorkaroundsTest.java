@@ -3,6 +3,7 @@ package dev.reknit.cluster.internal.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.cluster.Stock;
 import dev.reknit.cluster.TestCluster;
 import dev.reknit.cluster.TestMember;
 import dev.reknit.cluster.Waiting;
@@ -13,10 +14,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -26,6 +30,8 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -119,6 +125,46 @@ class RatisWorkaroundsTest {
                     channel.shutdownNow();
                 }
             }
+        }
+    }
+
+    @Test
+    void snapshot_survivesTheTimerOfAnEarlierRequest_andAStartFsyncsTheOpenSegment(@TempDir Path folder)
+            throws Exception {
+        try (TestCluster cluster = new TestCluster(folder, TestMember.members("a", "b"), each -> {});
+                Recording fsyncs = new Recording()) {
+            Stock stock = cluster.start("a");
+            cluster.start("b");
+            stock.put("bolt", 1);
+            Node node = cluster.member("a").node();
+            RaftServer.Division member = node.member();
+            try {
+                member.getRaftServer()
+                        .snapshotManagement(SnapshotManagementRequest.newCreate(
+                                ClientId.randomId(),
+                                member.getId(),
+                                member.getGroup().getGroupId(),
+                                1,
+                                500));
+            } catch (TimeoutIOException busyMachine) {
+                // Its timer has fired already, so the next request meets none.
+            }
+            stock.put("bolt", 1);
+            long applied = node.machine().applied().getIndex();
+            cluster.member("a").state().beforeSnapshot(() -> Waiting.pass(600));
+
+            node.save();
+
+            assertThat(node.machine().snapshotIndex()).isGreaterThanOrEqualTo(applied);
+
+            cluster.end("a", "b");
+            fsyncs.enable("jdk.FileForce").withThreshold(Duration.ZERO);
+            fsyncs.start();
+            cluster.start("a"); // Without a majority, it appends nothing.
+            fsyncs.dump(folder.resolve("fsyncs.jfr"));
+            assertThat(RecordingFile.readAllEvents(folder.resolve("fsyncs.jfr")))
+                    .extracting(each -> String.valueOf(each.getString("path")))
+                    .anyMatch(each -> each.startsWith(folder.toString()) && each.contains("log_inprogress"));
         }
     }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.cluster.internal.protocol.Command;
 import dev.reknit.cluster.internal.protocol.Protocol;
+import dev.reknit.cluster.internal.protocol.RecordedOutcome;
 import dev.reknit.cluster.internal.protocol.Wire;
 import dev.reknit.runtime.store.ReplicatedStore.Outcome;
 import dev.reknit.runtime.store.ReplicatedStore.Replica;
+import dev.reknit.runtime.store.ReplicatedStore.Trial;
 import dev.reknit.runtime.store.SharedStore.Member;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -15,10 +17,12 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** The entries of a log, applied by hand. */
@@ -335,5 +339,112 @@ class ReplicatedStateTest {
         Text text = new Text();
         state.join(text);
         assertThat(text.text).hasToString("abc");
+    }
+
+    /** Appends the character of a call, shifted by a setting. Its fingerprint is the text. */
+    private static final class Shifted extends Text {
+        private final int shift;
+
+        Shifted(int shift) {
+            this.shift = shift;
+        }
+
+        @Override
+        public boolean tentatively(Predicate<Trial> task) {
+            int length = text.length();
+            boolean commits = task.test(new Trial() {
+                @Override
+                public Outcome make(byte[] call, long millis) {
+                    return Shifted.this.make(new byte[] {(byte) (call[0] + shift)}, millis);
+                }
+
+                @Override
+                public byte[] save() {
+                    return Shifted.this.save();
+                }
+
+                @Override
+                public byte[] fingerprint() {
+                    return save();
+                }
+
+                @Override
+                public boolean matches(byte[] fingerprint) {
+                    return Arrays.equals(save(), fingerprint);
+                }
+            });
+            text.setLength(commits ? text.length() : length);
+            return commits;
+        }
+    }
+
+    private static Command decision(long place, String text, boolean withState) {
+        RecordedOutcome outcome =
+                new RecordedOutcome(place, place, text.getBytes(), withState ? text.getBytes() : Wire.NOTHING);
+        return Command.read(
+                new Command.Decide(OBJECT, outcome, List.of(new Command.Decide.Result(place, false, text.getBytes())))
+                        .encoded());
+    }
+
+    /** Returns a restarted member whose log has the call {@code c} and its decision. */
+    private ReplicatedState restartedAfterACall(boolean withState) throws IOException {
+        state.apply(0, new Command.Upgrade(Protocol.OUTCOMES), false);
+        state.leave(found(state, "ab"));
+        call(state, 1, 'c', 1);
+        state.apply(2, decision(1, "abc", withState), false);
+        state.apply(3, decision(1, "late", true), false);
+        return copy(state);
+    }
+
+    @Test
+    void replayWithAnotherSetting_takesTheRecordedState() throws IOException {
+        Text updated = new Shifted(1);
+        restartedAfterACall(true).join(updated);
+        assertThat(updated.text).hasToString("abc");
+    }
+
+    @Test
+    void replayWithAnotherSetting_haltsWithoutAState_untilTheFormerSettingReproducesIt() throws IOException {
+        ReplicatedState restarted = restartedAfterACall(false);
+        Text updated = new Shifted(1);
+        restarted.join(updated);
+        assertThat(updated.text).hasToString("ab");
+        assertThat(restarted.find(OBJECT).isBehind(1)).isTrue();
+        assertThat(restarted.problems(-1)).singleElement().asString().contains("skip 1");
+
+        restarted.leave(updated);
+        Text former = new Shifted(0);
+        restarted.join(former);
+        assertThat(former.text).hasToString("abc");
+        assertThat(restarted.problems(-1)).isEmpty();
+    }
+
+    @Test
+    void skipOfAnOutcomeThatNobodyReproduces_decidesTheCallAgain() throws IOException {
+        ReplicatedState restarted = restartedAfterACall(false);
+        Text updated = new Shifted(1);
+        restarted.join(updated);
+
+        restarted.apply(4, new Command.Skip(1), false);
+        assertThat(restarted.find(OBJECT).decisions().undecidedFrom()).isEqualTo(1);
+        restarted.apply(5, decision(1, "abd", false), false);
+
+        assertThat(updated.text).hasToString("abd");
+    }
+
+    @Test
+    void undecidedCall_isInNoInstance_andCanBeSkipped() throws IOException {
+        ReplicatedState restarted = restartedAfterACall(true);
+        Text text = new Shifted(0);
+        restarted.join(text);
+        call(restarted, 4, 'x', 1);
+        call(restarted, 5, 'd', 1);
+        restarted.apply(6, decision(5, "out of turn", true), false);
+        assertThat(text.text).hasToString("abc");
+
+        restarted.apply(7, new Command.Skip(4), false);
+        restarted.apply(8, decision(5, "abcd", false), false);
+
+        assertThat(text.text).hasToString("abcd");
     }
 }

@@ -10,18 +10,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a {@linkplain dev.reknit.runtime.store.ReplicatedStore.Replica#save replica saves}: the records of a checkpoint, as one array.
+ * The {@linkplain dev.reknit.runtime.store.ReplicatedStore.Replica#save saved state} of a replicated object: the records of
+ * a full checkpoint in one array.
  *
- * @param hash of what the journaled calls did
+ * @param hash the journal's hash of the calls so far
  * @param root the number of the object in the records
+ * @param labels from {@link dev.reknit.runtime.encoding.EffectFingerprints#saveLabels}. Earlier releases cannot read them,
+ *     but there are none until a fingerprint was taken
  */
-public record ReplicaImage(long hash, long root, EncodedRecords records, FieldNotes notes) {
-    /** The type of the record that has the notes. */
+public record ReplicaImage(long hash, long root, EncodedRecords records, FieldNotes notes, byte[] labels) {
+    /** Record types, beside those of {@link RecordSink}. */
     private static final int NOTES = 6;
 
-    /** Of what this program has written. */
-    static ReplicaImage of(long hash, long root, EncodedRecords records, StateTypes types) {
-        return new ReplicaImage(hash, root, records, FieldNotes.of(classes(records), types));
+    private static final int LABELS = 7;
+
+    /** Creates the image of records that this process has written. */
+    static ReplicaImage of(long hash, long root, EncodedRecords records, StateTypes types, byte[] labels) {
+        return new ReplicaImage(hash, root, records, FieldNotes.of(classes(records), types), labels);
     }
 
     /** As {@link FieldNotes#check}. */
@@ -45,25 +50,32 @@ public record ReplicaImage(long hash, long root, EncodedRecords records, FieldNo
         long root = from.getLong();
         EncodedRecords records = new EncodedRecords();
         FieldNotes notes = FieldNotes.NONE;
+        byte[] labels = {};
         while (from.hasRemaining()) {
             int type = from.getInt();
             byte[] record = new byte[from.getInt()];
             from.get(record);
             if (type == NOTES) {
                 notes = new FieldNotes(new String(record, StandardCharsets.UTF_8));
+            } else if (type == LABELS) {
+                labels = record;
             } else {
                 records.record(type, record, record.length);
             }
         }
-        return new ReplicaImage(hash, root, records, notes);
+        return new ReplicaImage(hash, root, records, notes, labels);
     }
 
     public byte[] bytes() {
         byte[] said = notes.text().getBytes(StandardCharsets.UTF_8);
-        int[] length = {2 * Long.BYTES + 2 * Integer.BYTES + said.length};
+        int ofLabels = labels.length == 0 ? 0 : 2 * Integer.BYTES + labels.length;
+        int[] length = {2 * Long.BYTES + 2 * Integer.BYTES + said.length + ofLabels};
         records.forEach((type, record) -> length[0] = Math.addExact(length[0], 2 * Integer.BYTES + record.length));
         ByteBuffer to = ByteBuffer.allocate(length[0]).putLong(hash).putLong(root);
         records.forEach((type, record) -> to.putInt(type).putInt(record.length).put(record));
+        if (labels.length > 0) {
+            to.putInt(LABELS).putInt(labels.length).put(labels);
+        }
         return to.putInt(NOTES).putInt(said.length).put(said).array();
     }
 }

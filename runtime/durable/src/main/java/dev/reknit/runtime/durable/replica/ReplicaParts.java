@@ -4,11 +4,12 @@ import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.ChangedParts;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
+import dev.reknit.runtime.durable.format.EncodedRecords;
+import dev.reknit.runtime.encoding.EffectFingerprints;
 import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.RecordSink;
 import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
@@ -27,6 +28,7 @@ final class ReplicaParts implements ObjectTable.Listener {
     private final Object self;
     private final Identity identity;
     private final ObjectTable table = new ObjectTable(this);
+    private final EffectFingerprints fingerprints;
 
     /** What journaled calls have changed since the table was told: new arrays and dates are found from there. */
     private ChangedParts changed = ChangedParts.nothing();
@@ -36,6 +38,7 @@ final class ReplicaParts implements ObjectTable.Listener {
     ReplicaParts(Object self, Identity identity, StateTypes types) {
         this.self = self;
         this.identity = identity;
+        this.fingerprints = new EffectFingerprints(self, table);
         table.allow(types);
     }
 
@@ -43,8 +46,8 @@ final class ReplicaParts implements ObjectTable.Listener {
         return table.keeper();
     }
 
-    WrittenHash writtenHash() {
-        return table.writtenHash();
+    EffectFingerprints fingerprints() {
+        return fingerprints;
     }
 
     boolean isSpoiled() {
@@ -56,18 +59,25 @@ final class ReplicaParts implements ObjectTable.Listener {
         spoiled = true;
     }
 
-    /** Writes all parts, which are watched from now on; gives the number of the object. */
-    long write(RecordSink to) {
-        GraphEncoding encoding = new GraphEncoding(table, to, true);
+    /** Encodes the whole state. {@code hash} is that of the journal. */
+    ReplicaImage save(long hash, StateTypes types) {
+        EncodedRecords records = new EncodedRecords();
+        GraphEncoding encoding = new GraphEncoding(table, records, true);
+        long root = writeAll(encoding);
+        return ReplicaImage.of(hash, root, records, types, fingerprints.saveLabels(encoding));
+    }
+
+    /** Starts to watch all objects of the state. */
+    void watchAll() {
+        long unused = writeAll(new GraphEncoding(table, NOWHERE, true));
+    }
+
+    private long writeAll(GraphEncoding encoding) {
         long root = encoding.root(self);
         encoding.finish();
         table.letGo();
         changed = ChangedParts.nothing();
         return root;
-    }
-
-    void watchAll() {
-        long unused = write(NOWHERE);
     }
 
     /** Arguments may become parts. What the call itself creates is watched from its birth. */
@@ -88,7 +98,11 @@ final class ReplicaParts implements ObjectTable.Listener {
 
     /** Whether a call has changed a part, and not only what it has created or was given. */
     boolean isChanged(UndoLog log, int from) {
-        return WrittenObjects.since(log, from).stream().anyMatch(this::isPart);
+        boolean any = WrittenObjects.since(log, from).stream().anyMatch(this::isPart);
+        if (any) {
+            fingerprints.rolledBack();
+        }
+        return any;
     }
 
     private boolean isPart(Object object) {

@@ -4,7 +4,6 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.ReadGate;
 import dev.reknit.runtime.durable.context.DurableClass;
-import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.Saveable;
@@ -12,7 +11,6 @@ import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateOwners;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.Journal;
@@ -62,14 +60,10 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     private final OrderedCalls calls;
     private final DurableClass type;
     private final Member member;
-    private final long variant;
     private volatile ReplicaParts parts;
 
     /** Whether a journaled call is being made. For whoever has the lock. */
     private boolean making;
-
-    /** Whether those calls are a trial, whose written values are hashed. For whoever has the lock. */
-    private boolean trying;
 
     private @Nullable CheckpointGate trials;
 
@@ -102,7 +96,6 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         });
         this.type = type;
         this.member = identity.member();
-        this.variant = Variant.of(self, type.type());
         this.parts = new ReplicaParts(self, identity, types);
         journal.close(CLOSED);
     }
@@ -333,6 +326,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         return locked(() -> {
             lock.refuse(null);
             making = true;
+            parts.fingerprints().changedOtherwise();
             try {
                 return calls.run(self, call, millis, parts::watch);
             } finally {
@@ -343,21 +337,15 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     }
 
     @Override
-    public long variant() {
-        return variant;
-    }
-
-    @Override
     public boolean tentatively(Predicate<ReplicatedStore.Trial> task) {
         return locked(() -> {
             long hash = journal.hash();
+            parts.fingerprints().begin();
             lock.refuse(null);
             making = true;
-            trying = true;
             try {
                 return inScope(task);
             } finally {
-                trying = false;
                 making = false;
                 lock.refuse(REFUSED);
                 journal.hash(hash);
@@ -381,6 +369,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             } else {
                 rollBack(scope, trial);
             }
+            parts.fingerprints().end(commits);
         }
     }
 
@@ -390,11 +379,6 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         } else if (trial.hasSaved()) {
             parts.watchAll();
         }
-    }
-
-    @Override
-    public @Nullable WrittenHash writtenHash() {
-        return trying ? parts.writtenHash() : null;
     }
 
     @Override
@@ -456,9 +440,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     @Override
     public byte[] save() {
         return locked(() -> {
-            EncodedRecords records = new EncodedRecords();
-            byte[] state = ReplicaImage.of(journal.hash(), parts.write(records), records, types)
-                    .bytes();
+            byte[] state = parts.save(journal.hash(), types).bytes();
             stateBytes = state.length;
             return state;
         });
@@ -483,6 +465,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             parts.keeper().retire(); // Not earlier: filling the parts of a retired keeper is reported as a lost write.
             parts = new ReplicaParts(self, identity, types);
             parts.watchAll();
+            parts.fingerprints().loadLabels(image.labels(), decoding);
             calls.goOnFrom(image.hash());
         });
     }

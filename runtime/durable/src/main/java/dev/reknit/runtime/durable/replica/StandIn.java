@@ -3,7 +3,6 @@ package dev.reknit.runtime.durable.replica;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
-import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;
 import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
@@ -55,16 +54,13 @@ public final class StandIn {
         return selfContained;
     }
 
-    /**
-     * Returns the state after the calls, up to the first that another variant has made. Returns null if it executes none,
-     * or if an instance of the application might compute another state.
-     */
+    /** Returns the state after the calls; null if an instance of the application might compute another one. */
     public @Nullable Saved replay(Callable<?> construction, Saved saved) {
         return with(construction, constructed -> replay(constructed, saved));
     }
 
     /** Constructs the instance for one task; returns null if either fails. */
-    <T> @Nullable T with(Callable<?> construction, Function<ReplicatedObject, @Nullable T> task) {
+    public <T> @Nullable T with(Callable<?> construction, Function<ReplicatedObject, @Nullable T> task) {
         CURRENT.set(this);
         try {
             Object unused = construction.call();
@@ -88,9 +84,6 @@ public final class StandIn {
         }
         long index = saved.index();
         for (TimedCall each : saved.later()) {
-            if (!OrderedCalls.isOfVariant(each, replica.variant())) {
-                return index == saved.index() ? null : new Saved(replica.save(), index, List.of());
-            }
             Throwable failure = replica.make(each.call(), each.millis()).failure();
             if (failure instanceof NullPointerException || failure instanceof LinkageError) {
                 return null; // The body may need something that the application sets up.
