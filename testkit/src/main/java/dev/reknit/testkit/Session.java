@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of one test: its environment, bound to its thread from {@link #begin} to {@link #end}. */
 final class Session {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final List<Class<?>> GIVEN = List.of(
             VirtualTime.class,
@@ -160,7 +160,7 @@ final class Session {
 
     /** Counts the attempts that still run, after giving interrupted ones a moment to end. */
     private int attemptsLeft() {
-        for (long began = System.nanoTime(); System.nanoTime() - began < PATIENCE_NANOS; ) {
+        for (long began = System.nanoTime(); System.nanoTime() - began < TIMEOUT_NANOS; ) {
             if (environment.attemptsOnOwnThreads() == 0) {
                 return 0;
             }

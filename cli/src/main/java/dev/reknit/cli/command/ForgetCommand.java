@@ -44,7 +44,7 @@ public final class ForgetCommand extends RepositoryCommand {
         }
         Deletion done = dryRun ? new Deletion(numbers, 0, List.of()) : delete(numbers);
         if (json) {
-            tellAsJson(done);
+            reportAsJson(done);
         } else {
             tell(done, before);
         }
@@ -57,7 +57,7 @@ public final class ForgetCommand extends RepositoryCommand {
         }
     }
 
-    private void tellAsJson(Deletion done) {
+    private void reportAsJson(Deletion done) {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("deleted", done.numbers());
         map.put("freed", done.freed());

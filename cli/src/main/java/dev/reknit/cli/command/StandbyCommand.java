@@ -42,7 +42,7 @@ public final class StandbyCommand implements Callable<Integer> {
     @Option(names = "--every", paramLabel = "SECONDS", description = "The pause between polls. Default: 1.")
     private int every = 1;
 
-    private long told = -1;
+    private long lastReported = -1;
 
     @Override
     public Integer call() throws IOException {
@@ -105,13 +105,13 @@ public final class StandbyCommand implements Callable<Integer> {
     }
 
     private void tell(Standby.Shipment shipment) {
-        if (shipment.position() != told) {
-            told = shipment.position();
+        if (shipment.position() != lastReported) {
+            lastReported = shipment.position();
             PrintWriter out = spec.commandLine().getOut();
             out.println(
                     arguments.json
                             ? Json.of(SiteArguments.asMap(shipment))
-                            : "position " + told + ", as of " + shipment.time());
+                            : "position " + lastReported + ", as of " + shipment.time());
             out.flush();
         }
     }

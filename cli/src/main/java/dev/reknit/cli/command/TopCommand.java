@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
         })
 public final class TopCommand implements Callable<Integer> {
     private static final String[] NUMBERS = {"Returned", "Thrown", "Retries", "Fallbacks"};
-    private static final int MOST_ROWS = 16;
+    private static final int MAX_ROWS = 16;
     private static final String CLEAR_SCREEN = "\033[H\033[J";
 
     @Spec
@@ -127,14 +127,14 @@ public final class TopCommand implements Callable<Integer> {
             out.print(CLEAR_SCREEN);
         }
         Table table = new Table("METHOD", ">RETURNED/S", ">THROWN/S", ">RETRIES/S", ">FALLBACKS/S");
-        for (Row each : rows.subList(0, Math.min(rows.size(), MOST_ROWS))) {
+        for (Row each : rows.subList(0, Math.min(rows.size(), MAX_ROWS))) {
             Stream<String> rates = LongStream.of(each.changes)
                     .mapToObj(change -> String.format(Locale.ROOT, "%.1f", change / seconds));
             table.add(Stream.concat(Stream.of(Texts.plain(each.method)), rates).toArray(String[]::new));
         }
         table.print(out);
-        if (rows.size() > MOST_ROWS) {
-            out.println("and " + (rows.size() - MOST_ROWS) + " more methods");
+        if (rows.size() > MAX_ROWS) {
+            out.println("and " + (rows.size() - MAX_ROWS) + " more methods");
         }
         breakers.forEach((name, state) -> {
             if (!state.contains("CLOSED")) {

@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 import picocli.CommandLine;
 
 /**
- * Says how far long work has come: on a terminal a bar with the time that is left, {@code [####    ]  512 MiB of 1024 MiB, 12 s left}; elsewhere a line
- * each ten seconds. Safe for use by several threads.
+ * Says how far long work has come: on a terminal a bar with the time that is left, {@code [#### ] 512 MiB of 1024 MiB,
+ * 12 s left}; elsewhere a line each ten seconds. Safe for use by several threads.
  */
 public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseable {
     private static final int WIDTH = 30;
@@ -24,7 +24,7 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
     private final boolean isTerminal;
     private final LongSupplier nanos;
     private final long begun;
-    private long told;
+    private long lastReported;
     private int shown;
 
     /**
@@ -37,16 +37,16 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
         this.isTerminal = isTerminal;
         this.nanos = nanos;
         this.begun = nanos.getAsLong();
-        this.told = begun;
+        this.lastReported = begun;
     }
 
     @Override
     public synchronized void accept(BackupProgress progress) {
         long now = nanos.getAsLong();
-        if (now - told < (isTerminal ? BAR_NANOS : LINE_NANOS)) {
+        if (now - lastReported < (isTerminal ? BAR_NANOS : LINE_NANOS)) {
             return;
         }
-        told = now;
+        lastReported = now;
         String text = text(progress, now - begun);
         if (!isTerminal) {
             out.println(text);

@@ -5,10 +5,12 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Something in one line, {@code com.acme.Order(item = "tea", lines = ArrayList[1, 2])}, cut where it is long or deep. */
+/**
+ * Something in one line, {@code com.acme.Order(item = "tea", lines = ArrayList[1, 2])}, cut where it is long or deep.
+ */
 public final class StateLine {
     private static final int DEEPEST = 4;
-    private static final int MOST_PARTS = 12;
+    private static final int MAX_PARTS = 12;
     private static final int LONGEST_VALUE = 120;
 
     private final State state;
@@ -40,7 +42,7 @@ public final class StateLine {
             return;
         }
         if (State.isOfPrimitives(shown)) {
-            text.append(state.brief((StateNode.Elements) shown, MOST_PARTS));
+            text.append(state.brief((StateNode.Elements) shown, MAX_PARTS));
             return;
         }
         text.append(State.described(shown));
@@ -59,7 +61,7 @@ public final class StateLine {
         int count = 0;
         for (Map.Entry<String, StateNode> each : parts.entrySet()) {
             text.append(count == 0 ? "" : ", ");
-            if (count++ == MOST_PARTS) {
+            if (count++ == MAX_PARTS) {
                 text.append('…');
                 break;
             }

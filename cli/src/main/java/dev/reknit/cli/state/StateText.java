@@ -6,10 +6,13 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 
-/** Prints a state as a tree of lines. What is referred to more than once is shown once, with a mark that the other places name. */
+/**
+ * Prints a state as a tree of lines. What is referred to more than once is shown once, with a mark that the other
+ * places name.
+ */
 public final class StateText {
     /** Of an array, in one line; all of them are in JSON. */
-    private static final int MOST_PRIMITIVES = 32;
+    private static final int MAX_PRIMITIVES = 32;
 
     private final State state;
     private final PrintWriter out;
@@ -54,7 +57,7 @@ public final class StateText {
         }
         StateNode shown = state.resolved(node);
         if (State.isOfPrimitives(shown)) {
-            out.println(line + state.brief((StateNode.Elements) shown, MOST_PRIMITIVES) + mark(shown));
+            out.println(line + state.brief((StateNode.Elements) shown, MAX_PRIMITIVES) + mark(shown));
             return;
         }
         boolean cut = level >= depth && !state.parts(shown).isEmpty();

@@ -16,7 +16,7 @@ final class AdvisedClass {
 
     private final MethodHandles.Lookup lookup;
 
-    private boolean told;
+    private boolean reported;
 
     /**
      * An element is null until its method is first called. Not volatile: a stale read only falls back to {@code link}.
@@ -46,14 +46,14 @@ final class AdvisedClass {
     }
 
     /** Reports, once per class, the annotations that AspectJ cannot support. */
-    static void tell(JoinPoint.StaticPart place) {
-        CLASSES.get(place.getSignature().getDeclaringType()).tell();
+    static void report(JoinPoint.StaticPart place) {
+        CLASSES.get(place.getSignature().getDeclaringType()).report();
     }
 
-    private synchronized void tell() {
-        if (!told) {
-            told = true;
-            Refusals.tell(lookup.lookupClass());
+    private synchronized void report() {
+        if (!reported) {
+            reported = true;
+            Refusals.report(lookup.lookupClass());
         }
     }
 
@@ -63,7 +63,7 @@ final class AdvisedClass {
         if (known != null) {
             return known;
         }
-        tell();
+        report();
         AdvisedMethod linked = AdvisedMethod.link(lookup, place);
         @Nullable AdvisedMethod[] more = Arrays.copyOf(methods, Math.max(methods.length, number + 1));
         more[number] = linked;

@@ -55,12 +55,12 @@ final class Refusals {
     private Refusals() {}
 
     /** Reports each method of a class whose annotations have no effect. Called once per class. */
-    static void tell(Class<?> type) {
+    static void report(Class<?> type) {
         if (GeneratedClasses.isContainerMade(type.getName(), type.isSynthetic())) {
             return;
         }
         if (!RULES_LOOKED_FOR.getAndSet(true)) {
-            tellOfRules(type.getClassLoader());
+            reportRules(type.getClassLoader());
         }
         try {
             for (Method each : type.getDeclaredMethods()) {
@@ -72,7 +72,7 @@ final class Refusals {
     }
 
     /** Reports a rule file that is visible to the class loader, because AspectJ weaving ignores rules. */
-    static void tellOfRules(@Nullable ClassLoader loader) {
+    static void reportRules(@Nullable ClassLoader loader) {
         if (loader != null && loader.getResource(RULES) != null) {
             Environment.system()
                     .publish(new ConfigurationEvent.Unmatched(

@@ -101,7 +101,7 @@ public final class ReknitAspect {
     @SuppressAjWarnings("adviceDidNotMatch")
     @Before("durable() && unwoven()")
     public void construct(JoinPoint.StaticPart place) {
-        AdvisedClass.tell(place);
+        AdvisedClass.report(place);
     }
 
     /** Runs a call of a guarded method through its policies. */

@@ -30,7 +30,7 @@ class RefusalsTest {
         Environment.system().add(listener);
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {directory.toUri().toURL()}, null)) {
-            Refusals.tellOfRules(loader);
+            Refusals.reportRules(loader);
         } finally {
             Environment.system().remove(listener);
         }

@@ -128,11 +128,11 @@ final class OpenedStream implements CoreSubscriber<Object>, Publisher<Object>, S
             first.completeExceptionally(thrown);
         }
         if (to != null) {
-            tellEnd(to, thrown);
+            signalEnd(to, thrown);
         }
     }
 
-    private static void tellEnd(Subscriber<? super Object> to, @Nullable Throwable thrown) {
+    private static void signalEnd(Subscriber<? super Object> to, @Nullable Throwable thrown) {
         if (thrown == null) {
             to.onComplete();
         } else {
@@ -149,7 +149,7 @@ final class OpenedStream implements CoreSubscriber<Object>, Publisher<Object>, S
         }
         to.onSubscribe(this);
         if (isEmpty) {
-            tellEnd(to, failure);
+            signalEnd(to, failure);
         }
     }
 
@@ -183,7 +183,7 @@ final class OpenedStream implements CoreSubscriber<Object>, Publisher<Object>, S
             more = Operators.addCap(count == Long.MAX_VALUE ? count : count - 1, requestedMeanwhile);
         }
         if (over && !cancelled.get()) {
-            tellEnd(to, failure);
+            signalEnd(to, failure);
         }
         return over ? 0 : more;
     }

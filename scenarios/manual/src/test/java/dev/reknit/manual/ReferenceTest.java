@@ -118,21 +118,21 @@ class ReferenceTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            permits of a bulkhead                 | runtime.bulkhead.BulkheadNumbers.MOST
+            permits of a bulkhead                 | runtime.bulkhead.BulkheadNumbers.MAX_PERMITS
             outcomes in a breaker                 | runtime.circuitbreaker.BreakerNumbers.MOST_CALLS
-            keys of a circuit breaker             | runtime.circuitbreaker.BreakerGroup.MOST_KEYS
-            permits of a rolling rate limit       | runtime.ratelimit.RateLimitNumbers.MOST_ROLLING
-            abandoned attempts that are still     | runtime.time.WorkerPool.DEFAULT_MOST
-            bytes that a retry rewinds            | runtime.input.Position.MOST_KEPT
+            keys of a circuit breaker             | runtime.circuitbreaker.BreakerGroup.MAX_KEYS
+            permits of a rolling rate limit       | runtime.ratelimit.RateLimitNumbers.MAX_ROLLING
+            abandoned attempts that are still     | runtime.time.WorkerPool.DEFAULT_MAX
+            bytes that a retry rewinds            | runtime.input.Position.MAX_KEPT
             characters in a lock name             | runtime.lock.LockNumbers.LONGEST_NAME
             characters in a lock key              | runtime.scope.Keys.MAX_LENGTH
             bytes in a journal segment            | runtime.store.LogSettings.LARGEST_SEGMENT
             bytes in an encryption key            | runtime.store.StoreEncryption.LONGEST_ID
-            mutable elements of a final           | runtime.encoding.FixedParts.MOST_OF_SET
-            bytes in a replicated call            | cluster.RatisSettings.MOST_BYTES
-            names in a quorum                     | runtime.quorum.Acceptor.MOST_NAMES
+            mutable elements of a final           | runtime.encoding.FixedParts.MAX_OF_SET
+            bytes in a replicated call            | cluster.internal.raft.RatisSettings.MAX_BYTES
+            names in a quorum                     | runtime.quorum.Acceptor.MAX_NAMES
             characters in a quorum value          | runtime.quorum.Quorum.LONGEST_VALUE
-            events retained                       | runtime.jmx.LatestEvents.MOST
+            events retained                       | runtime.jmx.LatestEvents.MAX_EVENTS
             objects that methods have returned    | runtime.durable.changes.WatchList.MAX_HANDED_OUT
             objects that calls have stored        | runtime.durable.changes.WatchList.MAX_ARGUMENTS
             elements of a watched                 | runtime.durable.changes.WatchList.MAX_ELEMENTS

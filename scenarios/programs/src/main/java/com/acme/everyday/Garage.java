@@ -12,7 +12,7 @@ import java.util.List;
  */
 @Checkpointed
 public class Garage {
-    private static final int MOST_MILES = 10;
+    private static final int MAX_MILES = 10;
 
     /** A car. */
     public static class Car {
@@ -57,7 +57,7 @@ public class Garage {
 
     @Journaled
     void note(StringBuilder notes, String word) {
-        if (notes.append(word).length() > MOST_MILES) {
+        if (notes.append(word).length() > MAX_MILES) {
             throw new Refused("there is no room for " + word);
         }
     }
@@ -85,7 +85,7 @@ public class Garage {
     static void go(Car car, int miles) {
         car.miles += miles;
         car.trips.add(miles);
-        if (car.miles > MOST_MILES) {
+        if (car.miles > MAX_MILES) {
             throw new Refused("it does not get so far");
         }
     }

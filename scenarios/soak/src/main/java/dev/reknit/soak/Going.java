@@ -6,9 +6,9 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /** Limits the number of calls in progress, and can pause all calls for an inspection. */
 final class Going {
-    private static final int MOST_STAGES = 200;
+    private static final int MAX_STAGES = 200;
 
-    private final Semaphore stages = new Semaphore(MOST_STAGES);
+    private final Semaphore stages = new Semaphore(MAX_STAGES);
     private final ReentrantReadWriteLock calls = new ReentrantReadWriteLock(true);
 
     /** Called before a stage is requested. */
@@ -35,11 +35,11 @@ final class Going {
     int without(Runnable something) throws InterruptedException {
         calls.writeLock().lock();
         try {
-            boolean all = stages.tryAcquire(MOST_STAGES, 30, TimeUnit.SECONDS);
-            int lost = all ? 0 : MOST_STAGES - stages.availablePermits();
+            boolean all = stages.tryAcquire(MAX_STAGES, 30, TimeUnit.SECONDS);
+            int lost = all ? 0 : MAX_STAGES - stages.availablePermits();
             something.run();
             if (all) {
-                stages.release(MOST_STAGES);
+                stages.release(MAX_STAGES);
             }
             return lost;
         } finally {

@@ -11,7 +11,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 
 /** The rules of {@link dev.reknit.Redundant} on a class. */
 final class RedundantClass {
-    private static final int MOST_REPLICAS = 15;
+    private static final int MAX_REPLICAS = 15;
     private static final String OUTBOX = "Ldev/reknit/runtime/durable/Outbox;";
     private static final List<String> NOT_OF_CLASSES = List.of(
             "from",
@@ -99,8 +99,8 @@ final class RedundantClass {
                     at, "standby", said.value("standby"), "HOT", "executes no calls, so there is nothing to vote on");
         }
         int least = votes ? 3 : 2;
-        if (said.number("replicas") < least || said.number("replicas") > MOST_REPLICAS) {
-            problems.error(at, "replicas", said.value("replicas"), least + " to " + MOST_REPLICAS, "is out of range");
+        if (said.number("replicas") < least || said.number("replicas") > MAX_REPLICAS) {
+            problems.error(at, "replicas", said.value("replicas"), least + " to " + MAX_REPLICAS, "is out of range");
         }
         new PoolAttributes(at, problems).check();
     }

@@ -12,7 +12,7 @@ import java.util.List;
  * ignored, as in reflection.
  */
 final class Shape {
-    private static final String CURE = "; compile the class against the version of Reknit that weaves it";
+    private static final String REMEDY = "; compile the class against the version of Reknit that weaves it";
 
     private Shape() {}
 
@@ -28,7 +28,7 @@ final class Shape {
             Object value = annotation.written().values().get(each.getName());
             if (value == null && !annotation.hasDefault(each.getName())) {
                 fits = false;
-                problems.error(subject, prefix + each.getName(), null, null, "is missing" + CURE);
+                problems.error(subject, prefix + each.getName(), null, null, "is missing" + REMEDY);
             } else if (value != null && !AttributeTypes.fits(each.getReturnType(), value)) {
                 fits = false;
                 problems.error(
@@ -36,7 +36,7 @@ final class Shape {
                         prefix + each.getName(),
                         kind(value),
                         each.getReturnType().getSimpleName(),
-                        "is of another type in the class file" + CURE);
+                        "is of another type in the class file" + REMEDY);
             }
         }
         return fits;

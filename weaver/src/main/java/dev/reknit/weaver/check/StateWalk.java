@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * bounded. An actual value may be less capturable than its field's type; that is detected at run time.
  */
 final class StateWalk {
-    private static final int MOST_USES = 10_000;
+    private static final int MAX_USES = 10_000;
 
     private final Types types;
     private final boolean saved;
@@ -39,7 +39,7 @@ final class StateWalk {
     private final Queue<Step> ahead = new ArrayDeque<>();
     private final Set<TypeUse> seen = new HashSet<>();
     private final Set<TypeUse> seenHidden = new HashSet<>();
-    private final Set<String> told = new HashSet<>();
+    private final Set<String> reported = new HashSet<>();
     private final List<Obstacle> obstacles = new ArrayList<>();
     private final Set<String> declared = new LinkedHashSet<>();
     private final Set<String> inherited = new LinkedHashSet<>();
@@ -69,25 +69,25 @@ final class StateWalk {
      *
      * @param type the type, or one of its supertypes
      * @param declared the type as declared
-     * @param mending the remedy if it cannot be captured
+     * @param remedy the remedy if it cannot be captured
      * @param above whether it is a supertype
      * @param hidden whether it is internal to a library, and may not be part of the state; it is then no obstacle
      */
-    private record Step(String path, TypeUse type, String declared, String mending, boolean above, boolean hidden) {
-        Step(String path, TypeUse type, String declared, String mending) {
-            this(path, type, declared, mending, false, false);
+    private record Step(String path, TypeUse type, String declared, String remedy, boolean above, boolean hidden) {
+        Step(String path, TypeUse type, String declared, String remedy) {
+            this(path, type, declared, remedy, false, false);
         }
 
         Step inside(String path, TypeUse type) {
-            return new Step(path, type, type.display(), mending, false, hidden);
+            return new Step(path, type, type.display(), remedy, false, hidden);
         }
 
         Step as(TypeUse supertype) {
-            return new Step(path, supertype, declared, mending, true, hidden);
+            return new Step(path, supertype, declared, remedy, true, hidden);
         }
 
         Step hiddenIf(boolean more) {
-            return new Step(path, type, declared, mending, above, hidden || more);
+            return new Step(path, type, declared, remedy, above, hidden || more);
         }
     }
 
@@ -120,8 +120,8 @@ final class StateWalk {
         application = Application.of(type.name());
         String name = simpleName(type);
         TypeUse.Named use = new TypeUse.Named(type.name(), List.of());
-        String mending = "; move the state into a class of its own";
-        supertypesAndFields(new Step(name, use, type.binaryName(), mending), use, type);
+        String remedy = "; move the state into a class of its own";
+        supertypesAndFields(new Step(name, use, type.binaryName(), remedy), use, type);
     }
 
     /**
@@ -136,8 +136,8 @@ final class StateWalk {
             if (saved && type instanceof TypeUse.Named named && Lambdas.isTask(named.name())) {
                 continue; // The check of @Journaled rejects it.
             }
-            String mending = "; change parameter " + (i + 1) + orElse;
-            ahead.add(new Step("argument " + (i + 1), type, type.display(), mending));
+            String remedy = "; change parameter " + (i + 1) + orElse;
+            ahead.add(new Step("argument " + (i + 1), type, type.display(), remedy));
         }
     }
 
@@ -285,20 +285,20 @@ final class StateWalk {
 
     /** Records an obstacle, unless the same field was already reported on a shorter path. */
     private void refuse(Step step, String reason) {
-        if (!step.hidden() && told.add(step.declared() + step.mending())) {
+        if (!step.hidden() && reported.add(step.declared() + step.remedy())) {
             obstacles.add(new Obstacle(
                     step.path() + " is a " + step.declared() + ", " + reason + ", so it cannot be "
-                            + (saved ? "saved" : "captured") + step.mending(),
+                            + (saved ? "saved" : "captured") + step.remedy(),
                     true));
         }
     }
 
     private void warn(Step step) {
-        if (!step.hidden() && told.add(step.declared() + step.mending())) {
+        if (!step.hidden() && reported.add(step.declared() + step.remedy())) {
             obstacles.add(new Obstacle(
                     step.path() + " is a " + step.declared()
                             + ", and a lambda, which is code, cannot be saved; have a class of your own implement it, or "
-                            + step.mending().substring("; ".length()),
+                            + step.remedy().substring("; ".length()),
                     false));
         }
     }
@@ -312,7 +312,7 @@ final class StateWalk {
     }
 
     private void supertypesAndFields(Step step, TypeUse.Named use, ClassModel type) {
-        if (seen.size() + seenHidden.size() >= MOST_USES
+        if (seen.size() + seenHidden.size() >= MAX_USES
                 || seen.contains(use)
                 || !(step.hidden() ? seenHidden : seen).add(use)) {
             return;
@@ -338,7 +338,7 @@ final class StateWalk {
         for (FieldModel field : type.fields()) {
             if (State.has(field)) {
                 TypeUse of = Signatures.of(field).bind(variables);
-                String mending = "; make " + simpleName(type) + "." + field.name() + " @Ephemeral or transient";
+                String remedy = "; make " + simpleName(type) + "." + field.name() + " @Ephemeral or transient";
                 if (field.isFinal() && field.descriptor().equals("Ljava/util/Comparator;")) {
                     continue; // A lambda that the constructor sets is saved by the name of the field.
                 }
@@ -346,7 +346,7 @@ final class StateWalk {
                         step.path() + "." + field.name(),
                         of,
                         of.display(),
-                        recorded || isLibrary ? step.mending() : mending);
+                        recorded || isLibrary ? step.remedy() : remedy);
                 ahead.add(next.hiddenIf(step.hidden() || byForm));
             }
         }

@@ -37,7 +37,7 @@ final class TransientFields {
         for (ClassModel each : types) {
             Subject part = new Subject(each, null, null, durable.annotation(), durable.index());
             Set<String> unset = unset(part);
-            if (!unset.isEmpty() && !DurableCheck.isDurable(part) && isMadeAnew(each, durable.type(), types)) {
+            if (!unset.isEmpty() && !DurableCheck.isDurable(part) && isRecreated(each, durable.type(), types)) {
                 problems.warning(
                         WeaveCode.STATE_TRANSIENT_UNSET,
                         durable,
@@ -96,7 +96,7 @@ final class TransientFields {
      * Returns whether recovery creates instances of a class. An object that only final fields of the durable object
      * refer to is filled instead, and keeps its transient fields.
      */
-    private static boolean isMadeAnew(ClassModel part, ClassModel durable, List<ClassModel> types) {
+    private static boolean isRecreated(ClassModel part, ClassModel durable, List<ClassModel> types) {
         String descriptor = "L" + part.name() + ";";
         Predicate<FieldModel> isFilled =
                 each -> each.isFinal() && each.descriptor().equals(descriptor);

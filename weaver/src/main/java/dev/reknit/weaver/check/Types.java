@@ -23,7 +23,7 @@ record Types(ClassIndex index) {
             "java/lang/Void", Type.VOID);
 
     /** The maximum number of supertypes to follow for a type argument; damaged classes may form a cycle. */
-    private static final int MOST_SUPERTYPES = 100;
+    private static final int MAX_SUPERTYPES = 100;
 
     /** To which primitives each widens (Java Language Specification, section 5.1.2). */
     private static final Map<Integer, Set<Integer>> WIDER = Map.of(
@@ -150,7 +150,7 @@ record Types(ClassIndex index) {
      * {@code MirrorList} as {@code Iterable}.
      */
     TypeUse argument(TypeUse use, String supertype) {
-        return argument(use, supertype, MOST_SUPERTYPES);
+        return argument(use, supertype, MAX_SUPERTYPES);
     }
 
     private TypeUse argument(TypeUse use, String supertype, int steps) {

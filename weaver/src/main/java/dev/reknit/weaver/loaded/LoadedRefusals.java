@@ -11,7 +11,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 
 /** Detects the policies that cannot be woven into a class that is already loaded. */
 public final class LoadedRefusals {
-    private static final String CURE = "; start the program with -javaagent, or weave it at build time";
+    private static final String REMEDY = "; start the program with -javaagent, or weave it at build time";
 
     private LoadedRefusals() {}
 
@@ -83,6 +83,6 @@ public final class LoadedRefusals {
                 policy,
                 null,
                 null,
-                "not possible in a loaded class: " + reason + CURE);
+                "not possible in a loaded class: " + reason + REMEDY);
     }
 }

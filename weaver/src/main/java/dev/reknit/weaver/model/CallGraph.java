@@ -23,10 +23,10 @@ public final class CallGraph {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
 
     /** Bounds the analysis, and thus the start-up time, for any application. */
-    private static final int MOST_METHODS = 20_000;
+    private static final int MAX_METHODS = 20_000;
 
     /** The bound for each library call. Clock reads and randomness found deeper are mostly hash seeds or cache ages. */
-    private static final int MOST_OF_LIBRARY = 60;
+    private static final int MAX_OF_LIBRARY = 60;
 
     private final ClassIndex index;
     private final CodeUses code;
@@ -62,7 +62,7 @@ public final class CallGraph {
     public static Set<Use> reach(
             ClassIndex index, CodeUses code, ClassModel durable, Collection<Use> roots, Collection<String> state) {
         CallGraph graph = new CallGraph(
-                index, code, ofApplication(durable), type -> !isAnotherDurable(index, type, durable), MOST_METHODS);
+                index, code, ofApplication(durable), type -> !isAnotherDurable(index, type, durable), MAX_METHODS);
         graph.made(durable.name());
         state.forEach(graph::made);
         roots.forEach(graph::call);
@@ -74,7 +74,7 @@ public final class CallGraph {
 
     /** Returns the methods that may contribute to the result of a library call. Void methods are not followed. */
     static Set<Use> behindResult(ClassIndex index, CodeUses code, Use call) {
-        CallGraph graph = new CallGraph(index, code, CallGraph::isForeign, type -> true, MOST_OF_LIBRARY);
+        CallGraph graph = new CallGraph(index, code, CallGraph::isForeign, type -> true, MAX_OF_LIBRARY);
         graph.made(call.owner());
         graph.call(call);
         for (Use next = graph.ahead.poll(); next != null; next = graph.ahead.poll()) {

@@ -100,7 +100,7 @@ public record ClassModel(
     boolean passesOnAnnotations() {
         boolean annotated = isAnnotated(annotations);
         for (MethodModel each : methods) {
-            annotated |= isForHeirs(each) && isAnnotated(each.annotations());
+            annotated |= isInheritable(each) && isAnnotated(each.annotations());
         }
         return annotated;
     }
@@ -116,7 +116,7 @@ public record ClassModel(
      * Whether a method's annotations matter to subclasses. Overrides of atomic methods and workflows are checked;
      * overrides of steps and their undo methods are woven.
      */
-    private boolean isForHeirs(MethodModel method) {
+    private boolean isInheritable(MethodModel method) {
         return isContract(method)
                 || method.annotation(WorkflowMethods.STEP).isPresent()
                 || method.annotation(WorkflowMethods.WORKFLOW).isPresent()

@@ -2,8 +2,8 @@ package dev.reknit.weaver.model;
 
 /** Validates field and method descriptors (The Java Virtual Machine Specification, section 4.3). */
 final class Descriptor {
-    private static final int MOST_DIMENSIONS = 255;
-    private static final int MOST_ARGUMENTS = 255;
+    private static final int MAX_DIMENSIONS = 255;
+    private static final int MAX_ARGUMENTS = 255;
 
     private final String text;
     private int at;
@@ -32,7 +32,7 @@ final class Descriptor {
         while (!take(')')) {
             int size = type();
             arguments += size;
-            if (size == 0 || arguments > MOST_ARGUMENTS) {
+            if (size == 0 || arguments > MAX_ARGUMENTS) {
                 return false;
             }
         }
@@ -57,7 +57,7 @@ final class Descriptor {
         }
         char kind = at < text.length() ? text.charAt(at++) : ' ';
         boolean known = kind == 'L' ? className() : "ZBCSIFJD".indexOf(kind) >= 0;
-        if (!known || dimensions > MOST_DIMENSIONS) {
+        if (!known || dimensions > MAX_DIMENSIONS) {
             return 0;
         }
         return dimensions == 0 && (kind == 'J' || kind == 'D') ? 2 : 1;

@@ -11,7 +11,7 @@ import java.util.Set;
  */
 public final class LibraryInputs {
     private static final String TIME = "the time";
-    private static final String CHANCE = "a random source";
+    private static final String RANDOM_SOURCE = "a random source";
 
     private static final Set<String> CLOCKS = Set.of(
             "java/lang/System.currentTimeMillis()J",
@@ -58,7 +58,7 @@ public final class LibraryInputs {
      */
     public static Optional<String> of(ClassIndex index, CodeUses code, Use call) {
         if (call.equals(KOTLIN)) {
-            return Optional.of(CHANCE);
+            return Optional.of(RANDOM_SOURCE);
         }
         if (call.isField() || !CallGraph.givesValue(call) || isInnocent(call)) {
             return Optional.empty();
@@ -69,8 +69,8 @@ public final class LibraryInputs {
                 if (isOfTime(each)) {
                     return Optional.of(TIME);
                 }
-                if (!isGivenGenerator && isOfChance(each)) {
-                    return Optional.of(CHANCE);
+                if (!isGivenGenerator && isRandom(each)) {
+                    return Optional.of(RANDOM_SOURCE);
                 }
             }
         }
@@ -79,7 +79,7 @@ public final class LibraryInputs {
 
     /** Like {@link #of}, for a direct use of the JDK. */
     public static Optional<String> ofPlatform(Use use) {
-        return isOfTime(use) ? Optional.of(TIME) : Optional.of(CHANCE).filter(any -> isOfChance(use));
+        return isOfTime(use) ? Optional.of(TIME) : Optional.of(RANDOM_SOURCE).filter(any -> isRandom(use));
     }
 
     /** Whether a call is exempt. Joda-Time methods that take a time read the clock only if that argument is null. */
@@ -94,7 +94,7 @@ public final class LibraryInputs {
                 || (use.owner().startsWith("java/time/") && use.name().equals("now"));
     }
 
-    private static boolean isOfChance(Use use) {
+    private static boolean isRandom(Use use) {
         return DICE.contains(use.owner() + "." + use.member())
                 || (GENERATORS.contains(use.owner()) && use.name().startsWith("next"));
     }

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * another weaver or the agent are reported too, because they look the same.
  */
 final class OtherModules {
-    private static final int MOST_NAMES = 3;
+    private static final int MAX_NAMES = 3;
 
     private OtherModules() {}
 
@@ -38,8 +38,8 @@ final class OtherModules {
                 }
             });
             if (!classes.isEmpty()) {
-                String names = classes.stream().sorted().limit(MOST_NAMES).collect(Collectors.joining(", "));
-                int more = classes.size() - MOST_NAMES;
+                String names = classes.stream().sorted().limit(MAX_NAMES).collect(Collectors.joining(", "));
+                int more = classes.size() - MAX_NAMES;
                 found.add(Problem.at(
                         each.toString(),
                         Problem.Severity.WARNING,

@@ -245,7 +245,7 @@ final class AttemptsWrapper {
     /** Leaves the admissions, innermost first. Jumps to {@code elsewhere} if a policy needs the slow path. */
     private void leave(List<Object> locals, int result, Label elsewhere) {
         if (tickets.length == 0) {
-            tellOfSuccess(locals);
+            reportSuccess(locals);
             return;
         }
         for (int slot = tickets.length - 1; slot >= 0; slot--) {
@@ -278,7 +278,7 @@ final class AttemptsWrapper {
     }
 
     /** Reports a success directly, for methods that have no admission to count the call. */
-    private void tellOfSuccess(List<Object> locals) {
+    private void reportSuccess(List<Object> locals) {
         Label told = new Label();
         code.visitVarInsn(Opcodes.ALOAD, way);
         code.visitJumpInsn(Opcodes.IFNULL, told);

@@ -10,8 +10,8 @@ import net.bytebuddy.utility.OpenedClassReader;
  * locals, and would turn an unknown attribute of the code into an attribute of the method; those are dropped.
  */
 public final class Limits extends MethodVisitor {
-    private static final int MOST = 0xFFFF;
-    private static final int MOST_DIMENSIONS = 31;
+    private static final int MAX_SIZE = 0xFFFF;
+    private static final int MAX_DIMENSIONS = 31;
 
     private boolean inCode;
 
@@ -22,7 +22,7 @@ public final class Limits extends MethodVisitor {
 
     /** Checks that a count fits in the two bytes that a class file has for it. */
     static void check(String what, int number) {
-        if (number > MOST) {
+        if (number > MAX_SIZE) {
             throw ClassFileException.tooLarge(number + " " + what);
         }
     }
@@ -34,7 +34,7 @@ public final class Limits extends MethodVisitor {
 
     /** Checks that ASM can write an array type with this many dimensions into a frame. */
     static void checkDimensions(int number) {
-        if (number > MOST_DIMENSIONS) {
+        if (number > MAX_DIMENSIONS) {
             throw ClassFileException.tooLarge(number + " dimensions of an array");
         }
     }

@@ -9,7 +9,7 @@ import net.bytebuddy.utility.OpenedClassReader;
  */
 public final class RefusedCode extends MethodVisitor {
     /** The maximum length of the message, well within the size limit of a constant. */
-    private static final int MOST = 10_000;
+    private static final int LIMIT = 10_000;
 
     private final String why;
 
@@ -22,7 +22,7 @@ public final class RefusedCode extends MethodVisitor {
     @Override
     public void visitCode() {
         super.visitCode();
-        super.visitLdcInsn(why.substring(0, Math.min(why.length(), MOST)));
+        super.visitLdcInsn(why.substring(0, Math.min(why.length(), LIMIT)));
         super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.DURABLE_GATE, "refuse", "(Ljava/lang/String;)V", false);
     }
 

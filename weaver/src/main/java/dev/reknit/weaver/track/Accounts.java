@@ -23,7 +23,7 @@ final class Accounts {
         this.index = index;
         this.scope = scope;
         this.decisions = decisions;
-        this.superclasses = new Superclasses(index, (name, heir) -> null);
+        this.superclasses = new Superclasses(index, (name, subclass) -> null);
     }
 
     List<StateField> of(ClassModel type, @Nullable TrackedNest nest, boolean checkpointed) {
@@ -62,7 +62,7 @@ final class Accounts {
     }
 
     /** Returns whether instances of a class log their changes, as far as that is known before the class is woven. */
-    private boolean logs(String name, String heir) {
+    private boolean logs(String name, String subclass) {
         TrackedNest nest = decisions.nest(name);
         if (nest != null) {
             return nest.find(name) != null;
@@ -71,6 +71,8 @@ final class Accounts {
         if (type == null || decisions.hasPassed(name) || type.isWoven()) {
             return type != null && Names.isTracked(type);
         }
-        return scope.covers(name) && scope.isOwn(name, heir) && (type.isInterface() || superclasses.of(type) != null);
+        return scope.covers(name)
+                && scope.isOwn(name, subclass)
+                && (type.isInterface() || superclasses.of(type) != null);
     }
 }

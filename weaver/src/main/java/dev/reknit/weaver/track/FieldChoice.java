@@ -95,14 +95,14 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
         }
         String name = Type.getType(descriptor).getInternalName();
         return RawClassFile.isPlatform(name)
-                || index.find(name).filter(this::tellsItself).isEmpty();
+                || index.find(name).filter(this::reportsOwnWrites).isEmpty();
     }
 
     /**
      * Returns whether only a class's own code can change its instances. A record is not woven, so it cannot report that
      * a mutable component was read.
      */
-    private boolean tellsItself(ClassModel type) {
+    private boolean reportsOwnWrites(ClassModel type) {
         if ("java/lang/Record".equals(type.superName())) {
             return type.fields().stream().allMatch(each -> each.isStatic() || isShared(each.descriptor()));
         }

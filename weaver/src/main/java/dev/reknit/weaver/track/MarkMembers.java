@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * declares the field, and its subclasses inherit it.
  */
 final class MarkMembers {
-    private static final int SEEN_BY_HEIRS =
+    private static final int VISIBLE_TO_SUBCLASSES =
             Opcodes.ACC_PROTECTED | Opcodes.ACC_VOLATILE | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;
     private static final int CALLED_BY_KEEPER = Opcodes.ACC_PUBLIC | Opcodes.ACC_SYNTHETIC;
     private static final int ASKED_BIT = 62;
@@ -52,7 +52,7 @@ final class MarkMembers {
      */
     void write(@Nullable TrackedClass tracked, boolean isHeir) {
         if (!isHeir) {
-            FieldVisitor field = into.visitField(SEEN_BY_HEIRS, Names.MARK, "J", null, null);
+            FieldVisitor field = into.visitField(VISIBLE_TO_SUBCLASSES, Names.MARK, "J", null, null);
             if (field != null) {
                 field.visitEnd();
             }

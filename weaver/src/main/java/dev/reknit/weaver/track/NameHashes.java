@@ -5,10 +5,10 @@ package dev.reknit.weaver.track;
  * thread-safe.
  */
 final class NameHashes {
-    private static final int LEAST = 64;
+    private static final int MIN_CAPACITY = 64;
     private static final int LAST = 16;
 
-    private long[] slots = new long[LEAST];
+    private long[] slots = new long[MIN_CAPACITY];
     private int size;
 
     /** Adds a name. */

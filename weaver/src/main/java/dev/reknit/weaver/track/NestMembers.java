@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record NestMembers(String host, Map<String, Member> members) {
     /** A bound on the members, since a damaged class file may claim any number. */
-    private static final int MOST = 2_000;
+    private static final int LIMIT = 2_000;
 
     /** A class of the nest. */
     @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
@@ -38,7 +38,7 @@ record NestMembers(String host, Map<String, Member> members) {
         Deque<String> ahead = new ArrayDeque<>(reached);
         for (String next = ahead.poll(); next != null; next = ahead.poll()) {
             Member member = members.containsKey(next) ? members.get(next) : read(next, index);
-            if (member == null || members.size() >= MOST) {
+            if (member == null || members.size() >= LIMIT) {
                 return null;
             }
             members.put(next, member);
@@ -54,7 +54,7 @@ record NestMembers(String host, Map<String, Member> members) {
     /** Old class files name only their enclosing class, which may itself be nested. */
     private static @Nullable String host(ClassModel type, ClassIndex index) {
         ClassModel found = type;
-        for (int steps = 0; steps < MOST; steps++) {
+        for (int steps = 0; steps < LIMIT; steps++) {
             String host = found.nest().host();
             if (host == null) {
                 return found.name();

@@ -33,7 +33,7 @@ abstract class Operands extends MethodVisitor {
     }
 
     private final boolean isConstructor;
-    private final boolean framesTellTargets;
+    private final boolean framesShowTargets;
     private final Map<Integer, Kind> locals = new HashMap<>();
     private Kind[] stack = new Kind[16];
     private int size;
@@ -47,7 +47,7 @@ abstract class Operands extends MethodVisitor {
     Operands(MethodVisitor next, int version, boolean isConstructor) {
         super(OpenedClassReader.ASM_API, next);
         this.isConstructor = isConstructor;
-        this.framesTellTargets = version >= Opcodes.V1_7;
+        this.framesShowTargets = version >= Opcodes.V1_7;
     }
 
     /** Whether the running call has created it. */
@@ -296,7 +296,7 @@ abstract class Operands extends MethodVisitor {
     @Override
     public void visitLabel(Label label) {
         super.visitLabel(label);
-        if (!framesTellTargets) {
+        if (!framesShowTargets) {
             forget();
         }
     }

@@ -27,7 +27,7 @@ final class OwnedTypes {
     static final String SAVEABLE = "dev/reknit/runtime/encoding/Saveable";
 
     /** The maximum number of owned types. Instances of further types are copied instead of tracked. */
-    private static final int MOST = 20_000;
+    private static final int LIMIT = 20_000;
 
     private final ClassIndex index;
     private final String mark;
@@ -50,7 +50,7 @@ final class OwnedTypes {
 
     /** Adds the types in an object's state. */
     void add(StateTypes types) {
-        if (owned.size() < MOST) {
+        if (owned.size() < LIMIT) {
             types.declared().forEach(this::add);
             Set<String> above = libraries.inherited(types);
             inherited.addAll(above);

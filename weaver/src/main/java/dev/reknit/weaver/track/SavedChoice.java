@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class SavedChoice {
     private static final int NO_OBJECTS_OF_ITS_OWN =
             Opcodes.ACC_INTERFACE | Opcodes.ACC_ENUM | Opcodes.ACC_RECORD | Opcodes.ACC_MODULE;
-    private static final int SEEN_BY_HEIRS = Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED;
+    private static final int VISIBLE_TO_SUBCLASSES = Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED;
 
     private final NestMembers kin;
     private final ClassIndex index;
@@ -95,21 +95,21 @@ final class SavedChoice {
                 || type.fields().stream().anyMatch(each -> each.name().chars().anyMatch(Character::isWhitespace));
     }
 
-    private @Nullable Boolean isSaved(String parent, ClassModel heir, Set<String> underway) {
+    private @Nullable Boolean isSaved(String parent, ClassModel subclass, Set<String> underway) {
         if (RawClassFile.isPlatform(parent)) {
             return false;
         }
         Member mate = kin.members().get(parent);
         return mate != null
                 ? Boolean.valueOf(choose(mate.type(), underway).isPresent())
-                : known.is(parent, heir.name());
+                : known.is(parent, subclass.name());
     }
 
     /**
      * Returns whether a superclass and all classes above it are stateless, and have a no-argument constructor that a
      * subclass can call.
      */
-    private boolean isBare(String parent, ClassModel heir) {
+    private boolean isBare(String parent, ClassModel subclass) {
         if (RawClassFile.isPlatform(parent)) {
             return CapturableTypes.holdsNothing(parent.replace('/', '.')) && !parent.equals("java/lang/Record");
         }
@@ -118,15 +118,15 @@ final class SavedChoice {
                 && type.superName() != null
                 && type.fields().stream().noneMatch(State::has)
                 && (type.fields().stream().allMatch(FieldModel::isStatic) || !libraries.hasForm(parent))
-                && hasPlainConstructor(type, heir)
+                && hasPlainConstructor(type, subclass)
                 && isBare(type.superName(), type);
     }
 
-    private static boolean hasPlainConstructor(ClassModel type, ClassModel heir) {
+    private static boolean hasPlainConstructor(ClassModel type, ClassModel subclass) {
         return type.method("<init>", "()V")
-                .filter(each -> (each.access() & SEEN_BY_HEIRS) != 0
+                .filter(each -> (each.access() & VISIBLE_TO_SUBCLASSES) != 0
                         || ((each.access() & Opcodes.ACC_PRIVATE) == 0
-                                && packageOf(type).equals(packageOf(heir))))
+                                && packageOf(type).equals(packageOf(subclass))))
                 .isPresent();
     }
 

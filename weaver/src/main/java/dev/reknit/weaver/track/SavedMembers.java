@@ -22,7 +22,7 @@ import net.bytebuddy.jar.asm.Type;
 /** Generates the members that implement {@link dev.reknit.runtime.encoding.Saveable}. */
 final class SavedMembers {
     private static final int CALLED_BY_RUNTIME = Opcodes.ACC_PUBLIC | Opcodes.ACC_SYNTHETIC;
-    private static final int CALLED_BY_HEIRS = Opcodes.ACC_PROTECTED | Opcodes.ACC_SYNTHETIC;
+    private static final int CALLED_BY_SUBCLASSES = Opcodes.ACC_PROTECTED | Opcodes.ACC_SYNTHETIC;
     private static final int CONSTANT =
             Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL | Opcodes.ACC_SYNTHETIC;
     private static final String TO = "(L" + Names.WRITER + ";)V";
@@ -126,7 +126,7 @@ final class SavedMembers {
     }
 
     private void constructor() {
-        MethodVisitor code = method(CALLED_BY_HEIRS, "<init>", FROM);
+        MethodVisitor code = method(CALLED_BY_SUBCLASSES, "<init>", FROM);
         if (saved.chained()) {
             above(code, "<init>", FROM);
         } else {

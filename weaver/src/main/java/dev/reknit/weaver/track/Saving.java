@@ -57,7 +57,7 @@ final class Saving {
                 }
             }
         }
-        Superclasses.Known known = (name, heir) -> tracked.is(name, heir) == null ? null : isSaved(name);
+        Superclasses.Known known = (name, subclass) -> tracked.is(name, subclass) == null ? null : isSaved(name);
         return nest.with(
                 new SavedChoice(kin, index, known, type -> allowed(type, kin, plans), types.libraries()).choose());
     }

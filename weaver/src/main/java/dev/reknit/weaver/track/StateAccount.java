@@ -42,7 +42,7 @@ final class StateAccount {
     StateAccount(ClassIndex index, Predicate<String> logs, boolean checkpointed) {
         this.choice = FieldChoice.ofPrivate(index, false);
         this.index = index;
-        this.superclasses = new Superclasses(index, (name, heir) -> null);
+        this.superclasses = new Superclasses(index, (name, subclass) -> null);
         this.logs = logs;
         this.when = checkpointed ? "at the start of every call" : "when a call accesses it";
     }

@@ -23,7 +23,7 @@ final class Superclasses {
     interface Known {
         /** Returns the answer for a superclass of the given subclass, or null if it cannot be known. */
         @Nullable
-        Boolean is(String name, String heir);
+        Boolean is(String name, String subclass);
     }
 
     Superclasses(ClassIndex index, Known known) {
@@ -76,7 +76,7 @@ final class Superclasses {
     }
 
     @Nullable
-    Boolean isTracked(String name, String heir) {
-        return known.is(name, heir);
+    Boolean isTracked(String name, String subclass) {
+        return known.is(name, subclass);
     }
 }

@@ -120,8 +120,8 @@ public final class Survey {
                     if (!owned.libraries().contains(each)) {
                         followNest(each, owned);
                     }
-                    for (String heir : saving.subtypes().of(each)) {
-                        index.find(heir).ifPresent(type -> owned.add(StateTypes.of(type, index)));
+                    for (String subclass : saving.subtypes().of(each)) {
+                        index.find(subclass).ifPresent(type -> owned.add(StateTypes.of(type, index)));
                     }
                 }
             }
@@ -144,7 +144,7 @@ public final class Survey {
         Set<String> above = new TreeSet<>();
         for (String mate : mates) {
             List<String> names = index.find(mate)
-                    .map(new Superclasses(index, (parent, heir) -> null)::of)
+                    .map(new Superclasses(index, (parent, subclass) -> null)::of)
                     .orElse(null);
             above.addAll(names == null ? List.of() : names);
         }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param members the classes whose instances log their changes, by internal name; enums, records and interfaces are
  *     excluded, although their code has barriers too
  * @param saved the saveable classes; empty if no instance of the nest is durable
- * @param heirs the tracked or saveable classes that inherit their mark field; the others declare it
+ * @param subclasses the tracked or saveable classes that inherit their mark field; the others declare it
  * @param java the lowest Java version that the woven classes will run on, if it is known to be higher than their class
  *     file version
  * @param near the tracked classes of other nests whose fields this nest accesses with barriers, by field reference
@@ -20,26 +20,26 @@ import org.jspecify.annotations.Nullable;
 public record TrackedNest(
         Map<String, TrackedClass> members,
         Map<String, SavedClass> saved,
-        Set<String> heirs,
+        Set<String> subclasses,
         int java,
         Map<MemberReference, TrackedClass> near) {
     /** Creates a nest that runs on any Java version that its class files allow. */
-    public TrackedNest(Map<String, TrackedClass> members, Set<String> heirs) {
-        this(members, Map.of(), heirs, 0, Map.of());
+    public TrackedNest(Map<String, TrackedClass> members, Set<String> subclasses) {
+        this(members, Map.of(), subclasses, 0, Map.of());
     }
 
     /** Returns a copy with these saveable classes. */
     TrackedNest with(Map<String, SavedClass> others) {
-        return new TrackedNest(members, others, heirs, java, near);
+        return new TrackedNest(members, others, subclasses, java, near);
     }
 
     /** Returns a copy with these classes of other nests. */
     TrackedNest near(Map<MemberReference, TrackedClass> others) {
-        return new TrackedNest(members, saved, heirs, java, others);
+        return new TrackedNest(members, saved, subclasses, java, others);
     }
 
     /** Returns a copy with these classes that inherit their mark. */
-    TrackedNest heirs(Set<String> known) {
+    TrackedNest subclasses(Set<String> known) {
         return new TrackedNest(members, saved, known, java, near);
     }
 

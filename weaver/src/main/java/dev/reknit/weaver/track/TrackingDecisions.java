@@ -57,9 +57,9 @@ public final class TrackingDecisions {
          * Returns whether a class that has not been seen yet certainly belongs to this class loader or build, so that a
          * decision on it will take effect.
          *
-         * @param heir a subclass that is known to belong to it
+         * @param subclass a subclass that is known to belong to it
          */
-        default boolean isOwn(String name, String heir) {
+        default boolean isOwn(String name, String subclass) {
             return covers(name);
         }
 
@@ -245,14 +245,14 @@ public final class TrackingDecisions {
     }
 
     private TrackedNest choose(NestMembers kin, Roots roots, Plans plans, Set<String> underway) {
-        Superclasses.Known tracked = (name, heir) -> isTracked(name, heir, roots.durable(), plans, underway);
+        Superclasses.Known tracked = (name, subclass) -> isTracked(name, subclass, roots.durable(), plans, underway);
         Superclasses superclasses = new Superclasses(index, tracked);
         boolean handles = kin.members().values().stream().anyMatch(each -> FieldChoice.usesHandles(each.classFile()));
         FieldChoice fields =
                 new FieldChoice(index, handles, (type, field) -> neighbours.isClosed(type, field, kin, plans));
         TrackedNest nest = new NestChoice(kin, fields, superclasses, types::isInherited, scope.java()).choose();
         TrackedNest whole = roots.durable() ? saving.choose(nest, kin, tracked, plans) : nest;
-        return whole.heirs(new MarkHeirs(whole, kin, index, tracked, decisions).find());
+        return whole.subclasses(new MarkSubclasses(whole, kin, index, tracked, decisions).find());
     }
 
     /** Returns the problem if a class has barriers for members of the nest that are now unwoven; otherwise null. */
@@ -361,7 +361,8 @@ public final class TrackingDecisions {
      * Returns whether a superclass is tracked, and fixes that decision for when it is woven. Returns null if that
      * cannot be known.
      */
-    private @Nullable Boolean isTracked(String name, String heir, boolean durable, Plans plans, Set<String> underway) {
+    private @Nullable Boolean isTracked(
+            String name, String subclass, boolean durable, Plans plans, Set<String> underway) {
         ClassModel type = index.find(name).orElse(null);
         if (type == null) {
             return null;
@@ -371,7 +372,7 @@ public final class TrackingDecisions {
         }
         TrackedNest known = decisions.nest(name);
         if (known == null && !decisions.hasPassed(name)) {
-            if (!scope.isOwn(name, heir)) {
+            if (!scope.isOwn(name, subclass)) {
                 return null;
             }
             StateTypes inherited = StateTypes.ofNames(Set.of(), Set.of(name));

@@ -30,14 +30,15 @@ import org.jspecify.annotations.Nullable;
  * <p>A method that may have something to log gets two bodies: the original, which runs outside scopes at its former
  * speed, and one with {@linkplain Barriers barriers}. A {@link Prologue} selects between them. A constructor has only
  * one body, since it cannot pass on an unconstructed object; each of its barriers looks up the log. Writes that no log
- * records are detected through the object's mark ({@link Looks}). All bodies create tracked collections instead of the
- * JDK's ({@link Creations}). A tracked class also gets the members that save and restore its fields ({@link Members}).
+ * records are detected through the object's mark ({@link DirtyChecks}). All bodies create tracked collections instead
+ * of the JDK's ({@link Creations}). A tracked class also gets the members that save and restore its fields
+ * ({@link Members}).
  *
  * <p>A class initializer gets no barriers: it runs once, and is never rolled back.
  */
 public final class TrackingRewriter extends ClassVisitor {
     /** The JVM's limit on the argument slots of a method, including the receiver. */
-    private static final int MOST_ARGUMENTS = 255;
+    private static final int MAX_ARGUMENTS = 255;
 
     private final ClassReader classFile;
     private final ClassModel type;
@@ -156,7 +157,7 @@ public final class TrackingRewriter extends ClassVisitor {
         Scan.Found found = scan.find(name, descriptor);
         MethodVisitor code = looks(
                 plain.around(creations(next, isConstructor), next, name, descriptor),
-                isConstructor ? Looks.Code.CONSTRUCTOR : Looks.Code.OUTSIDE_OF_SCOPES,
+                isConstructor ? DirtyChecks.Code.CONSTRUCTOR : DirtyChecks.Code.OUTSIDE_OF_SCOPES,
                 found);
         if (isConstructor) {
             MethodVisitor guarded = found == null
@@ -168,7 +169,7 @@ public final class TrackingRewriter extends ClassVisitor {
         if (found == null) {
             return code;
         }
-        if (Type.getArgumentsAndReturnSizes(descriptor) >> 2 >= MOST_ARGUMENTS) {
+        if (Type.getArgumentsAndReturnSizes(descriptor) >> 2 >= MAX_ARGUMENTS) {
             throw ClassFileException.tooLarge(name + " has no room for another parameter");
         }
         MethodModel method = type.method(name, descriptor).orElseThrow();
@@ -187,10 +188,10 @@ public final class TrackingRewriter extends ClassVisitor {
         return new Creations(new Clones(next, nest, type, index), type.version(), nest.java(), isConstructor);
     }
 
-    private Looks looks(MethodVisitor next, Looks.Code code, Scan.@Nullable Found found) {
+    private DirtyChecks looks(MethodVisitor next, DirtyChecks.Code code, Scan.@Nullable Found found) {
         boolean writes = found != null && found.writesArrays();
-        boolean unlogged = code == Looks.Code.IN_SCOPES ? found != null && found.letsArraysOut() : writes;
-        return new Looks(next, open, code, unlogged, writes);
+        boolean unlogged = code == DirtyChecks.Code.IN_SCOPES ? found != null && found.letsArraysOut() : writes;
+        return new DirtyChecks(next, open, code, unlogged, writes);
     }
 
     private Barriers.Body body(int access, String name, String descriptor, int log, int locals, boolean checkpointed) {
@@ -209,7 +210,7 @@ public final class TrackingRewriter extends ClassVisitor {
         }
         if (nest.marks(type.name())) {
             new MarkMembers(cv, type.name(), type.version())
-                    .write(tracked, nest.heirs().contains(type.name()));
+                    .write(tracked, nest.subclasses().contains(type.name()));
         }
         if (saved != null) {
             new SavedMembers(cv, type, saved, index).write(named, code -> creations(code, false));
@@ -286,7 +287,9 @@ public final class TrackingRewriter extends ClassVisitor {
             MethodVisitor limited =
                     recorded(collectors.around(new Limits(next), name + descriptor, true), name, descriptor);
             MethodVisitor code = looks(
-                    plain.around(creations(limited, false), limited, name, descriptor), Looks.Code.IN_SCOPES, found);
+                    plain.around(creations(limited, false), limited, name, descriptor),
+                    DirtyChecks.Code.IN_SCOPES,
+                    found);
             Barriers.Body body = body(access, name, descriptor, log, found.locals() + 1, found.checkpointed());
             return new ScopedBody(new Barriers(code, nest, escapes, open, body), log);
         }

@@ -17,12 +17,13 @@ import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Feeds class files to engines and holds what comes out against what was promised: no exception but a {@link
- * ClassFileException} where ASM itself cannot copy the class or it would be too large, no end of reading other classes, and
- * no class that does not verify though the original does (and, for mutants, though what ASM makes of the original does). For one thread.
+ * Feeds class files to engines and holds what comes out against what was promised: no exception but a
+ * {@link ClassFileException} where ASM itself cannot copy the class or it would be too large, no end of reading other
+ * classes, and no class that does not verify though the original does (and, for mutants, though what ASM makes of the
+ * original does). For one thread.
  */
 final class Trial {
-    private static final int MOST_READINGS = 20_000;
+    private static final int MAX_READINGS = 20_000;
 
     private final Map<String, Integer> counts = new TreeMap<>();
 
@@ -108,7 +109,7 @@ final class Trial {
     private static ClassIndex index(Sample sample) {
         int[] readings = {0};
         return new ClassIndex(name -> {
-            if (readings[0]++ > MOST_READINGS) {
+            if (readings[0]++ > MAX_READINGS) {
                 throw new AssertionError("reads other classes without end: " + name);
             }
             byte[] other = sample.others().get(name);

@@ -128,7 +128,7 @@ final class Build {
             }
 
             @Override
-            public boolean isOwn(String name, String heir) {
+            public boolean isOwn(String name, String subclass) {
                 return all.contains(name);
             }
 

@@ -43,8 +43,8 @@ class ClonedStampTest {
     @Test
     void cloneMadeByAnotherThread_isSavedBeforeItIsChanged() throws Throwable {
         Build build = Build.of(BASE, HEIR).weave();
-        Runnable heir = build.create("a.Heir");
-        Scopes.rolledBack(heir, heir::run);
-        assertThat(heir).hasToString("00 11");
+        Runnable subclass = build.create("a.Heir");
+        Scopes.rolledBack(subclass, subclass::run);
+        assertThat(subclass).hasToString("00 11");
     }
 }

@@ -13,7 +13,10 @@ import dev.reknit.weaver.model.ClassModelReader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Fields that other classes write are tracked if these can be woven, in this build or an earlier one; else they are copied. */
+/**
+ * Fields that other classes write are tracked if these can be woven, in this build or an earlier one; else they are
+ * copied.
+ */
 class NearBuildsTest {
     @Test
     void publicFields_areCopied() throws Throwable {
@@ -108,7 +111,7 @@ class NearBuildsTest {
     @Test
     void subclassInAnotherBuild_isWovenForItsSuperclass() throws Throwable {
         Build jar = Build.of(CELL, OWNER, WRITER).weave();
-        String heir = """
+        String subclass = """
                 package c;
                 public class Far extends a.Cell implements Runnable {
                     private int own;
@@ -120,7 +123,7 @@ class NearBuildsTest {
                     public String toString() { return own + super.toString(); }
                 }
                 """;
-        jar.compile(heir).weave();
+        jar.compile(subclass).weave();
         Runnable far = jar.create("c.Far");
         assertThat(CopyRules.isCopied(far)).isFalse();
         restored(far);

@@ -25,7 +25,7 @@ class NearFieldsTest {
 
     @Test
     void fieldsWrittenBySubclasses_areTracked() throws Throwable {
-        String heir = """
+        String subclass = """
                 package b;
                 public class Heir extends a.Cell implements Runnable {
                     private final Runnable lambda = () -> share++;
@@ -53,7 +53,7 @@ class NearFieldsTest {
                     public String toString() { return super.toString() + ((Cell) heir).count + (heir.next == this); }
                 }
                 """;
-        Build build = Build.of(CELL, heir, mate).weave();
+        Build build = Build.of(CELL, subclass, mate).weave();
         assertThat(tracked(build, "a/Cell")).contains("count", "share", "numbers", "next");
         restored(build.create("b.Heir"));
         Runnable one = build.create("a.Mate");
@@ -66,14 +66,14 @@ class NearFieldsTest {
     void fieldOfAClassThatTheWriterCannotSee_isTracked() throws Throwable {
         String hidden = "package a; class Hidden { protected int count; protected long[] sums = {1, 2}; }";
         String shown = "package a; public class Shown extends Hidden {}";
-        String heir = """
+        String subclass = """
                 package b;
                 public class Heir extends a.Shown implements Runnable {
                     @dev.reknit.Checkpointed public void run() { count++; sums[1]++; }
                     public String toString() { return count + " " + sums[1]; }
                 }
                 """;
-        Build build = Build.of(hidden, shown, heir).weave();
+        Build build = Build.of(hidden, shown, subclass).weave();
         assertThat(tracked(build, "a/Hidden")).containsExactlyInAnyOrder("count", "sums");
         restored(build.create("b.Heir"));
     }

@@ -116,7 +116,7 @@ final class TestNests {
         kin.members().keySet().forEach(each -> savedNests.put(each, nest));
     }
 
-    private boolean isSaved(String name, String heir) {
+    private boolean isSaved(String name, String subclass) {
         ClassModel type = index.find(name).orElse(null);
         return type != null
                 && tracked.test(name)
@@ -137,7 +137,7 @@ final class TestNests {
                     members.put(each, tracked(type));
                 }
             }
-            known = new TrackedNest(members, heirs(members.values()));
+            known = new TrackedNest(members, subclasses(members.values()));
             nests.put(host, known);
         }
         return known;
@@ -175,7 +175,7 @@ final class TestNests {
         return new TrackedClass(type.name(), nearest, level, logged, copied, uncertain, parts);
     }
 
-    private static Set<String> heirs(Collection<TrackedClass> types) {
+    private static Set<String> subclasses(Collection<TrackedClass> types) {
         return types.stream()
                 .filter(each -> each.trackedSuperclass() != null)
                 .map(TrackedClass::name)

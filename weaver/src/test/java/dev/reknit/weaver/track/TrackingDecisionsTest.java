@@ -95,7 +95,7 @@ class TrackingDecisionsTest {
             }
 
             @Override
-            public boolean isOwn(String name, String heir) {
+            public boolean isOwn(String name, String subclass) {
                 return false;
             }
         });
@@ -140,7 +140,7 @@ class TrackingDecisionsTest {
             }
 
             @Override
-            public boolean isOwn(String name, String heir) {
+            public boolean isOwn(String name, String subclass) {
                 return true;
             }
         });

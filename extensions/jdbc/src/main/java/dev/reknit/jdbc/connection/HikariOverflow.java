@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HikariOverflow {
     private static final String POOL = "com.zaxxer.hikari.HikariDataSource";
-    private static final long PATIENCE_MILLIS = 250;
+    private static final long TIMEOUT_MILLIS = 250;
 
     private HikariOverflow() {}
 
@@ -65,7 +65,7 @@ public final class HikariOverflow {
         try {
             while (true) {
                 try {
-                    return borrowed.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+                    return borrowed.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (TimeoutException waiting) {
                     if (isExhausted(pool) && permits.tryAcquire()) {
                         abandon(borrowed);

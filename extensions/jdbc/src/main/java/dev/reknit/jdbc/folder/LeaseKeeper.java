@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Renews the leases of this process in a database, all at once, at a third of their length. Safe for use by several threads. */
+/**
+ * Renews the leases of this process in a database, all at once, at a third of their length. Safe for use by several
+ * threads.
+ */
 public final class LeaseKeeper {
     private final Leases leases;
     private volatile long millis;
@@ -45,7 +48,7 @@ public final class LeaseKeeper {
 
     synchronized void add(HeldLease lease) {
         held.put(lease.id(), lease);
-        beTold();
+        subscribe();
         if (next == null) {
             renewLater();
         }
@@ -63,18 +66,18 @@ public final class LeaseKeeper {
         boolean removed = held.remove(lease.id(), lease);
         if (held.isEmpty()) {
             stop();
-            beToldNoMore();
+            unsubscribe();
         }
         return removed;
     }
 
-    private void beTold() {
+    private void subscribe() {
         if (atEnd == null) {
             atEnd = ExitHook.add("reknit-leases-end", this::end);
         }
     }
 
-    private void beToldNoMore() {
+    private void unsubscribe() {
         if (atEnd != null) {
             atEnd.remove();
             atEnd = null;

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackedUpLayer implements Layer {
     /** The interval for polling whether another process still holds the files. */
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final BackedUp annotation;
     private final Run run;
@@ -223,7 +223,7 @@ final class BackedUpLayer implements Layer {
                     if (System.nanoTime() - begun >= maxWaitNanos) {
                         throw tooLate(other);
                     }
-                    SystemTime.INSTANCE.sleep(LOOK_NANOS);
+                    SystemTime.INSTANCE.sleep(POLL_NANOS);
                 }
             }
         }
@@ -234,7 +234,7 @@ final class BackedUpLayer implements Layer {
                 hasEnded = true;
                 for (FileSavepoint each : savepoints) {
                     if (failed && isBackedUp) {
-                        putBack(each, outcome);
+                        restore(each, outcome);
                     }
                     close(each);
                 }
@@ -245,18 +245,18 @@ final class BackedUpLayer implements Layer {
             }
         }
 
-        private void putBack(FileSavepoint savepoint, @Nullable Throwable outcome) {
+        private void restore(FileSavepoint savepoint, @Nullable Throwable outcome) {
             try {
                 IoThread.call(() -> {
-                    savepoint.putBack();
+                    savepoint.restore();
                     return true;
                 });
             } catch (IOException | RuntimeException e) {
-                BackedUpException told =
+                BackedUpException restoreFailure =
                         failure("has failed, and not all of its files were restored: " + e.getMessage(), e);
-                report(StoreCode.FILE_ROLLBACK_FAILED, told);
+                report(StoreCode.FILE_ROLLBACK_FAILED, restoreFailure);
                 if (outcome != null) {
-                    outcome.addSuppressed(told);
+                    outcome.addSuppressed(restoreFailure);
                 }
             }
         }

@@ -12,10 +12,10 @@ import java.util.function.LongSupplier;
 
 /** Writes the packs and the file list of one backup, and counts its progress. */
 final class BackupWriter {
-    /** Progress is reported after this many bytes or {@link #TOLD_FILES} files, whichever comes first. */
-    private static final long TOLD_BYTES = 1 << 20;
+    /** Progress is reported after this many bytes or {@link #PROGRESS_FILES} files, whichever comes first. */
+    private static final long PROGRESS_BYTES = 1 << 20;
 
-    private static final long TOLD_FILES = 1_000;
+    private static final long PROGRESS_FILES = 1_000;
 
     private final PackWriter packs;
     private final EntryWriter list;
@@ -38,8 +38,8 @@ final class BackupWriter {
     /** The bytes read from files that have not been added yet. */
     private long pending;
 
-    private long toldBytes;
-    private long toldFiles;
+    private long reportedBytes;
+    private long reportedFiles;
 
     BackupWriter(PackWriter packs, EntryWriter list, BackupOptions options, long expected) {
         this.packs = packs;
@@ -71,7 +71,7 @@ final class BackupWriter {
                     int more = source.read(into, from, length);
                     read += Math.max(0, more);
                     pending += Math.max(0, more);
-                    tell();
+                    reportProgress();
                     return more;
                 },
                 expectedBytes,
@@ -82,14 +82,14 @@ final class BackupWriter {
         files++;
         bytes += entry.size();
         pending = Math.max(0, pending - entry.size());
-        tell();
+        reportProgress();
     }
 
-    private void tell() {
+    private void reportProgress() {
         long done = bytes + pending;
-        if (done + verified - toldBytes >= TOLD_BYTES || files - toldFiles >= TOLD_FILES) {
-            toldBytes = done + verified;
-            toldFiles = files;
+        if (done + verified - reportedBytes >= PROGRESS_BYTES || files - reportedFiles >= PROGRESS_FILES) {
+            reportedBytes = done + verified;
+            reportedFiles = files;
             long all = expected.getAsLong();
             progress.accept(new BackupProgress(files, done, all == 0 ? 0 : Math.max(all, done), read + verified));
         }
@@ -116,7 +116,7 @@ final class BackupWriter {
     /** Counts bytes that were read back from the repository. */
     void verified(long more) {
         verified += more;
-        tell();
+        reportProgress();
     }
 
     /** Makes all content so far readable. */

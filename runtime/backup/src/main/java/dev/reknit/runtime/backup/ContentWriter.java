@@ -12,7 +12,7 @@ final class ContentWriter {
     private static final int BUFFER = 4 * Chunker.FILES.most();
 
     /** The maximum size of one read. Larger reads allocate native memory each time. */
-    private static final int MOST_AT_ONCE = 256 << 10;
+    private static final int MAX_AT_ONCE = 256 << 10;
 
     private final PackWriter packs;
     private byte[] buffer = new byte[8 << 10];
@@ -60,7 +60,7 @@ final class ContentWriter {
                 if (filled == buffer.length) {
                     buffer = Arrays.copyOf(buffer, Math.min(BUFFER, 4 * filled));
                 }
-                int room = Math.min(buffer.length - filled, MOST_AT_ONCE);
+                int room = Math.min(buffer.length - filled, MAX_AT_ONCE);
                 long left = total > expected ? room : expected - total + 1;
                 int read = read(source, filled, (int) Math.min(room, left));
                 isEnd = read < 0;

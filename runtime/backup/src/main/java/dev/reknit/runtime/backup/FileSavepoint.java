@@ -117,7 +117,7 @@ final class FileSavepoint {
     }
 
     /** Restores the files. If that fails, the backup is kept. */
-    void putBack() throws IOException {
+    void restore() throws IOException {
         Backup before = backup;
         if (before == null) {
             if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {

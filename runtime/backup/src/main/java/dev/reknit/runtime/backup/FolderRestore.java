@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * permissions of folders come last.
  */
 final class FolderRestore {
-    private static final String UNBORN = ".reknit-restore";
-    private static final long TOLD_BYTES = 1 << 20;
+    private static final String TEMPORARY = ".reknit-restore";
+    private static final long PROGRESS_BYTES = 1 << 20;
 
     private static final int OTHERS_ENTER = 0001;
     private static final int BATCH_FILES = 512;
@@ -73,7 +73,7 @@ final class FolderRestore {
     private @Nullable StoreException damage;
     private long files;
     private long bytes;
-    private long told;
+    private long reportedBytes;
     private long expected;
 
     /** The entries of unselected files that have a selected hard link. Null until the first is needed. */
@@ -145,9 +145,9 @@ final class FolderRestore {
         return new BackupProgress(files, bytes, bytes);
     }
 
-    private void tell(long done) {
-        if (done - told >= TOLD_BYTES) {
-            told = done;
+    private void reportProgress(long done) {
+        if (done - reportedBytes >= PROGRESS_BYTES) {
+            reportedBytes = done;
             progress.accept(new BackupProgress(files, done, Math.max(expected, done)));
         }
     }
@@ -158,7 +158,7 @@ final class FolderRestore {
                 tryToPut(entry);
                 files++;
                 bytes += entry.size();
-                tell(bytes);
+                reportProgress(bytes);
             }
         }
         while (!open.isEmpty()) {
@@ -420,7 +420,7 @@ final class FolderRestore {
         } else {
             // In a new folder, a file that takes a single write needs no temporary name.
             write(
-                    isNew && entry.pieces().size() <= 1 ? place : unborn(place),
+                    isNew && entry.pieces().size() <= 1 ? place : temporary(place),
                     place,
                     entry,
                     StandardOpenOption.CREATE_NEW);
@@ -439,10 +439,10 @@ final class FolderRestore {
                 && found.entry().file() == entry.file();
     }
 
-    private Path unborn(Path place) throws IOException {
-        Path unborn = place.resolveSibling(UNBORN + batch.size());
-        Files.deleteIfExists(unborn);
-        return unborn;
+    private Path temporary(Path place) throws IOException {
+        Path temporary = place.resolveSibling(TEMPORARY + batch.size());
+        Files.deleteIfExists(temporary);
+        return temporary;
     }
 
     /** A folder cannot be replaced by a file. */
@@ -483,11 +483,11 @@ final class FolderRestore {
         while (pieces.hasNext() || written < entry.size()) {
             ByteBuffer piece = pieces.hasNext()
                     ? reader.read(pieces.next())
-                    : ByteBuffer.allocate((int) Math.min(TOLD_BYTES, entry.size() - written));
+                    : ByteBuffer.allocate((int) Math.min(PROGRESS_BYTES, entry.size() - written));
             while (piece.hasRemaining()) {
                 written += out.write(piece);
             }
-            tell(bytes + written);
+            reportProgress(bytes + written);
         }
     }
 
@@ -522,11 +522,11 @@ final class FolderRestore {
     }
 
     private void putLink(Path place, Entry entry) throws IOException {
-        Path unborn = unborn(place);
-        Files.createSymbolicLink(unborn, FileNames.path(entry.target()));
-        FileAttributes.restore(unborn, entry);
+        Path temporary = temporary(place);
+        Files.createSymbolicLink(temporary, FileNames.path(entry.target()));
+        FileAttributes.restore(temporary, entry);
         clear(place);
-        Files.move(unborn, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Files.move(temporary, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
     /** Restores a hard link. If its first name is not selected, the first selected name gets the content. */
@@ -538,11 +538,11 @@ final class FolderRestore {
             return;
         }
         flush();
-        Path unborn = unborn(place);
-        Files.createLink(unborn, first);
+        Path temporary = temporary(place);
+        Files.createLink(temporary, first);
         clear(place);
         Files.deleteIfExists(place); // A rename between two links to the same file does nothing.
-        Files.move(unborn, place, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(temporary, place, StandardCopyOption.ATOMIC_MOVE);
     }
 
     private Entry outside(String path) throws IOException {

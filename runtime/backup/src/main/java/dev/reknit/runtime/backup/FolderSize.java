@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * starts after a delay, so short backups do not need it.
  */
 final class FolderSize extends SimpleFileVisitor<Path> implements LongSupplier, AutoCloseable {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Path root;
     private final Predicate<Path> leftOut;
@@ -34,7 +34,7 @@ final class FolderSize extends SimpleFileVisitor<Path> implements LongSupplier, 
     /** Returns the total size, or 0 until it is known. */
     @Override
     public long getAsLong() {
-        if (!begun && System.nanoTime() - created > PATIENCE_NANOS) {
+        if (!begun && System.nanoTime() - created > DELAY_NANOS) {
             begun = true;
             IoThread.create("reknit-backup-size", this::count).start();
         }

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * that order, too.
  */
 final class PackWriter implements AutoCloseable {
-    private static final int MOST_PIECES_AHEAD = 4_096;
+    private static final int MAX_PIECES_AHEAD = 4_096;
 
-    private static final int MOST_BYTES_AHEAD =
+    private static final int MAX_BYTES_AHEAD =
             2 * Math.min(16, Runtime.getRuntime().availableProcessors()) * Chunker.FILES.most();
     private static final int PIECE = 1;
     private static final int INDEX = 2;
@@ -95,7 +95,7 @@ final class PackWriter implements AutoCloseable {
         THREADS.execute(task);
         turns.add(new Turn(task, piece.length, taker));
         ahead += piece.length;
-        takeTurns(Math.min(packBytes, MOST_BYTES_AHEAD), MOST_PIECES_AHEAD);
+        takeTurns(Math.min(packBytes, MAX_BYTES_AHEAD), MAX_PIECES_AHEAD);
     }
 
     private Made made(byte[] piece, Function<byte[], PackedRecord> packing) {

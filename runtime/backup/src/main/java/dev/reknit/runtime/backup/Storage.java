@@ -79,7 +79,7 @@ final class Storage {
         return new PackWriter(index(), folder, keys, packBytes, afterPack);
     }
 
-    PieceCollector collector(String key) throws IOException {
-        return new PieceCollector(index().under(key), folder, keys, packBytes);
+    ChunkCollector collector(String key) throws IOException {
+        return new ChunkCollector(index().under(key), folder, keys, packBytes);
     }
 }

@@ -16,9 +16,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The constant of a class that is {@link dev.reknit.Checkpointed} as a whole: where its objects become durable. The way from there: {@link
- * Durables} finds the store and sees that no other object is known by the same name and key; {@link DurableObject} is what is known of the object from then on;
- * {@link Recovery} gives it its state; {@link Checkpointer} writes it. Safe for use by several threads.
+ * The constant of a class that is {@link dev.reknit.Checkpointed} as a whole: where its objects become durable. The way
+ * from there: {@link Durables} finds the store and sees that no other object is known by the same name and key;
+ * {@link DurableObject} is what is known of the object from then on; {@link Recovery} gives it its state;
+ * {@link Checkpointer} writes it. Safe for use by several threads.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -36,7 +37,7 @@ public final class DurableGate {
 
     private volatile @Nullable DurableClass type;
 
-    private final ClassValue<SubclassKind> heirs = new ClassValue<>() {
+    private final ClassValue<SubclassKind> subclasses = new ClassValue<>() {
         @Override
         protected SubclassKind computeValue(Class<?> heir) {
             return SubclassKind.of(heir, lookup.lookupClass());
@@ -52,7 +53,8 @@ public final class DurableGate {
      * Creates it. Called by the initializer of a woven class, so it does next to nothing.
      *
      * @param lookup the class and its rights
-     * @param classes the names of the classes that its state may have objects of, as the weaver saw it; separated by commas
+     * @param classes the names of the classes that its state may have objects of, as the weaver saw it; separated by
+     *     commas
      */
     public static DurableGate of(MethodHandles.Lookup lookup, String classes) {
         DurableGate gate = new DurableGate(lookup, classes);
@@ -90,11 +92,12 @@ public final class DurableGate {
     }
 
     /**
-     * An object was constructed. Called at the end of each constructor that calls none of the same class; does nothing for an object of a
-     * subclass that has a gate of its own. One of a subclass that a container made is durable as one of this class is, if that is possible. If a
-     * subclass's objects cannot be, that is told.
+     * An object was constructed. Called at the end of each constructor that calls none of the same class; does nothing
+     * for an object of a subclass that has a gate of its own. One of a subclass that a container made is durable as one
+     * of this class is, if that is possible. If a subclass's objects cannot be, that is told.
      *
-     * @throws IllegalStateException if an object with the same name and key is alive, or the annotations are not allowed
+     * @throws IllegalStateException if an object with the same name and key is alive, or the annotations are not
+     *     allowed
      * @throws dev.reknit.StateRecoveryException if the state cannot be recovered
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be opened or read
      */
@@ -105,14 +108,17 @@ public final class DurableGate {
                     .constructed(self, self instanceof StoreChoice choice ? type().in(choice.store()) : type());
             return;
         }
-        switch (heirs.get(of)) {
+        switch (subclasses.get(of)) {
             case MADE -> Durables.of(Environment.current()).constructedByContainer(self, type());
             case UNWOVEN -> refuseChanges(self);
             case DURABLE_BY_ITSELF, PASSES_ON -> {}
         }
     }
 
-    /** What the subclass has could not be saved, so nobody is to take for safe what is changed. It may be a stand-in of which no method is called. */
+    /**
+     * What the subclass has could not be saved, so nobody is to take for safe what is changed. It may be a stand-in of
+     * which no method is called.
+     */
     private void refuseChanges(Object self) {
         String why = "extends " + lookup.lookupClass().getName()
                 + " and is not woven itself, so its fields cannot be saved; include it in weaving";

@@ -12,7 +12,7 @@ import java.util.List;
  * @hidden Internal; not part of the API.
  */
 public final class CallEncoding {
-    private static final int MOST_KEPT = 1 << 16;
+    private static final int MAX_KEPT = 1 << 16;
 
     private final ClassTable classes;
     private final CallNumbers numbers = new CallNumbers();
@@ -46,7 +46,7 @@ public final class CallEncoding {
 
     /** Begins a call. The caller then writes the arguments in order. */
     public StateWriter begin() {
-        if (to.bytes().length > MOST_KEPT) {
+        if (to.bytes().length > MAX_KEPT) {
             to = new StateWriter(classes, numbers);
         }
         to.cutTo(room);

@@ -174,13 +174,13 @@ final class DeferredContents {
                 wrong.length > 0 && wrong.length < before && pass < MOST_PASSES;
                 pass++) {
             before = pass == 0 ? Integer.MAX_VALUE : wrong.length;
-            Arrays.stream(wrong).forEach(each -> fillAnew(each, false));
+            Arrays.stream(wrong).forEach(each -> fillAgain(each, false));
             wrong = wrong(all);
         }
         for (int each : all) {
             // A queue's order cannot be tested, so refill it. A comparator that still throws is now reported.
             if (lacking.get(each) || stored.slots().objects[each] instanceof Queue) {
-                fillAnew(each, true);
+                fillAgain(each, true);
             }
         }
         Arrays.stream(wrong)
@@ -214,7 +214,7 @@ final class DeferredContents {
                 || keys.stream().allMatch(keys::contains);
     }
 
-    private void fillAnew(int slot, boolean isLast) {
+    private void fillAgain(int slot, boolean isLast) {
         lacking.clear(slot);
         int at = graph.empty(slot);
         boolean before = now(true);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FixedParts {
     /** The largest set whose elements are paired; pairing takes quadratic time. */
-    private static final int MOST_OF_SET = 256;
+    private static final int MAX_OF_SET = 256;
 
     private final GraphDecoding graph;
     private final StoredGraph stored;
@@ -94,7 +94,7 @@ final class FixedParts {
      * A set has no order. Its elements are known by their classes and the values of their final fields, such as a name.
      */
     private List<Object> alike(long saved, List<Object> elements) {
-        if (elements.size() > MOST_OF_SET) {
+        if (elements.size() > MAX_OF_SET) {
             return List.of();
         }
         int slot = stored.slot(saved);

@@ -74,7 +74,7 @@ final class GraphWalk {
     private void meet(Object object) {
         long number = table.number(object);
         if (number == 0) {
-            metUnnumbered |= table.isTold(object) && !SaveableSerializer.isOwner(object);
+            metUnnumbered |= table.reportsWrites(object) && !SaveableSerializer.isOwner(object);
             if (others.add(object)) {
                 ahead.add(object);
             }

@@ -17,15 +17,15 @@ final class LoadOrder {
      * The nesting depth up to which eager objects receive completely loaded arguments. Beyond it, woven objects among
      * the arguments lack the fields that need another eager object.
      */
-    private static final int MOST_NESTED = 8;
+    private static final int MAX_NESTED = 8;
 
     private final GraphDecoding graph;
     private final StoredGraph stored;
     private final EagerObjects eager;
     private final BitSet underWay;
-    private final Made queue = new Made();
+    private final FillQueue queue = new FillQueue();
     private final BitSet postponed = new BitSet();
-    private final Made postponedInOrder = new Made();
+    private final FillQueue postponedInOrder = new FillQueue();
 
     /** The slots that were visited as reachable from an eager object. */
     private final BitSet reached = new BitSet();
@@ -98,14 +98,14 @@ final class LoadOrder {
         nested++;
         loadAndFill();
         List<Integer> parts = eager.parts(slot);
-        if (nested > MOST_NESTED) {
+        if (nested > MAX_NESTED) {
             makeDeepestFirst(parts);
         }
         Deque<Integer> ahead = new ArrayDeque<>(parts);
         for (Integer next = ahead.poll(); next != null; next = ahead.poll()) {
             if (!reached.get(next)
                     && stored.slots().objects[next] != null
-                    && (nested <= MOST_NESTED || !isWoven(next))) {
+                    && (nested <= MAX_NESTED || !isWoven(next))) {
                 reached.set(next);
                 if ((postponed.get(next) || graph.late().isWaiting(next)) && !eager.needsOneOf(next, underWay)) {
                     loadIfPostponed(next);

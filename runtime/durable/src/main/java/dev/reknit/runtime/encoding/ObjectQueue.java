@@ -16,11 +16,11 @@ final class ObjectQueue {
     private static final int PAGE = 1 << PAGE_BITS;
 
     /** The initial size of the first page, which grows by doubling. */
-    private static final int FEWEST = 4;
+    private static final int INITIAL_CAPACITY = 4;
 
     private final NumberQueue numbers = new NumberQueue();
-    private @Nullable Object[][] objects = {new @Nullable Object[FEWEST]};
-    private int capacity = FEWEST;
+    private @Nullable Object[][] objects = {new @Nullable Object[INITIAL_CAPACITY]};
+    private int capacity = INITIAL_CAPACITY;
     private int first;
     private int end;
 

@@ -51,7 +51,7 @@ public final class ObjectTable extends Numbers {
     private NumberSet referred = new NumberSet();
 
     /** The fingerprints of the saved woven objects, for an {@link Audit}. */
-    private Prints prints = new Prints();
+    private Fingerprints prints = new Fingerprints();
 
     private boolean gathers;
 
@@ -67,7 +67,7 @@ public final class ObjectTable extends Numbers {
     /** The newly numbered objects that other graphs may still have. */
     private List<Marked> foreign = new ArrayList<>(0);
 
-    /** Caches the last class for which {@link #isTold} returned true. */
+    /** Caches the last class for which {@link #reportsWrites} returned true. */
     private @Nullable Class<?> told;
 
     private long next = 1;
@@ -405,7 +405,7 @@ public final class ObjectTable extends Numbers {
 
     /** Registers an object as saved under a given number. */
     void put(Object object, long number) {
-        if (looksOn || !(object instanceof Marked marked && claim(marked, number) && isTold(object))) {
+        if (looksOn || !(object instanceof Marked marked && claim(marked, number) && reportsWrites(object))) {
             others.put(object, number);
             shared |= object instanceof Marked;
         }
@@ -423,7 +423,7 @@ public final class ObjectTable extends Numbers {
     }
 
     /** Returns whether every write to an object is reported or recorded in an undo log. */
-    boolean isTold(Object object) {
+    boolean reportsWrites(Object object) {
         if (object.getClass() == told) {
             return true;
         }
@@ -451,7 +451,7 @@ public final class ObjectTable extends Numbers {
         histories.beginAnew();
         classesInLog = 0;
         saved = new NumberSet();
-        prints = new Prints();
+        prints = new Fingerprints();
     }
 
     /**
@@ -590,7 +590,7 @@ public final class ObjectTable extends Numbers {
      *     records its changes
      */
     public boolean isChanged(Object object, boolean otherwise) {
-        if (isTold(object) || !isCompared(object)) {
+        if (reportsWrites(object) || !isCompared(object)) {
             return (KeyCount.isKept(object) && KeyCount.takeChanged(object)) || otherwise;
         }
         int place = others.places() == 0 ? -1 : others.place(object);
@@ -617,7 +617,7 @@ public final class ObjectTable extends Numbers {
     public void forEachCompared(Object holder, Consumer<Object> to) {
         if (!isOfAnother(holder)) {
             trial.forEachHeld(holder, each -> {
-                if (each instanceof Record || (!isTold(each) && isCompared(each))) {
+                if (each instanceof Record || (!reportsWrites(each) && isCompared(each))) {
                     to.accept(each);
                 }
             });
@@ -636,7 +636,7 @@ public final class ObjectTable extends Numbers {
         Serializer serializer = Serializers.of(object);
         Descriptor type = serializer.descriptor();
         boolean changes = !type.kind().inline && (!FixedParts.isFixed(type) || serializer.shown(object) != null);
-        return changes && !isTold(object) && !isOfAnother(object);
+        return changes && !reportsWrites(object) && !isOfAnother(object);
     }
 
     /** Returns a fingerprint of an object that does not depend on object numbers; 0 if the object cannot be saved. */
@@ -651,7 +651,7 @@ public final class ObjectTable extends Numbers {
 
     /** Returns whether an object must be compared to detect changes, and has not been seen in the graph yet. */
     public boolean isNew(Object object) {
-        return number(object) == 0 && !isTold(object) && isCompared(object);
+        return number(object) == 0 && !reportsWrites(object) && isCompared(object);
     }
 
     /** Returns whether an object has been seen in the graph, saved or not. */
@@ -700,7 +700,7 @@ public final class ObjectTable extends Numbers {
         return trial;
     }
 
-    Prints prints() {
+    Fingerprints prints() {
         return prints;
     }
 
@@ -714,7 +714,7 @@ public final class ObjectTable extends Numbers {
 
     /** Returns the number of a woven object that reports its writes to this table; 0 for other objects. */
     private long wovenNumber(Object object) {
-        return object instanceof Saveable && isTold(object) ? marks.number((Marked) object) : 0;
+        return object instanceof Saveable && reportsWrites(object) ? marks.number((Marked) object) : 0;
     }
 
     /** Stores the fingerprint of the object that the {@link #trial} has just encoded, for the next comparison. */

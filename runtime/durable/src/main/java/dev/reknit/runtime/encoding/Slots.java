@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Slots {
     private static final int FEWEST_BITS = 4;
-    private static final int FEWEST = 1 << (FEWEST_BITS - 1);
+    private static final int INITIAL_CAPACITY = 1 << (FEWEST_BITS - 1);
     private static final int ROW_BITS = 3;
     private static final int IN_ROW = (1 << ROW_BITS) - 1;
 
@@ -25,25 +25,25 @@ final class Slots {
     /** The right shift that turns a row's hash into its index among the rows. */
     private int shift = Long.SIZE - FEWEST_BITS + ROW_BITS;
 
-    private long[] numbers = new long[FEWEST];
+    private long[] numbers = new long[INITIAL_CAPACITY];
     private int count;
 
     /**
      * The index of the byte array that has the record. {@link #places} has the read offset in it: first that of the
      * final fields and, once the object is created, that of the other fields.
      */
-    int[] parts = new int[FEWEST];
+    int[] parts = new int[INITIAL_CAPACITY];
 
-    int[] places = new int[FEWEST];
+    int[] places = new int[INITIAL_CAPACITY];
 
     /** The offset at which the record's fields begin. Unlike {@link #places}, it does not advance. */
-    int[] starts = new int[FEWEST];
+    int[] starts = new int[INITIAL_CAPACITY];
 
-    int[] ends = new int[FEWEST];
-    int[] classes = new int[FEWEST];
+    int[] ends = new int[INITIAL_CAPACITY];
+    int[] classes = new int[INITIAL_CAPACITY];
 
     @Nullable
-    Object[] objects = new @Nullable Object[FEWEST];
+    Object[] objects = new @Nullable Object[INITIAL_CAPACITY];
 
     void clear() {
         Arrays.fill(table, 0);

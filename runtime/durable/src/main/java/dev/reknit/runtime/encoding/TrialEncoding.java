@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class TrialEncoding {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long FACTOR = 0x9E3779B97F4A7C15L;
-    private static final int MOST_KEPT = 1 << 16;
+    private static final int MAX_KEPT = 1 << 16;
 
     private final ClassTable classes;
     private final Numbers numbers;
@@ -67,7 +67,7 @@ final class TrialEncoding {
     }
 
     private <T> boolean test(T subject, BiPredicate<T, StateWriter> test) {
-        if (to.bytes().length > MOST_KEPT) {
+        if (to.bytes().length > MAX_KEPT) {
             to = new StateWriter(classes, numbers);
         }
         to.cutTo(0);

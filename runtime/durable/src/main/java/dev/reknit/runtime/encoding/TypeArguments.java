@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * values alike, so only a few values near the field are checked.
  */
 final class TypeArguments {
-    private static final int MOST_OBJECTS = 32;
-    private static final int MOST_ELEMENTS = 4;
+    private static final int MAX_OBJECTS = 32;
+    private static final int MAX_ELEMENTS = 4;
 
     /** The maximum number of elements visited in an array or collection, most of which may be null. */
-    private static final int MOST_PLACES = 1 << 10;
+    private static final int MAX_PLACES = 1 << 10;
 
     /** The saved fields of a class whose types have arguments or are variables. */
     private static final ClassValue<List<Field>> GENERIC = new ClassValue<>() {
@@ -105,7 +105,7 @@ final class TypeArguments {
         Queue<Declared> ahead = new ArrayDeque<>();
         check.add(declared, value, ahead);
         try {
-            for (int left = MOST_OBJECTS; left > 0 && !ahead.isEmpty(); left--) {
+            for (int left = MAX_OBJECTS; left > 0 && !ahead.isEmpty(); left--) {
                 Declared next = ahead.remove();
                 check.addParts(next.type(), next.value(), ahead);
             }
@@ -151,8 +151,8 @@ final class TypeArguments {
     }
 
     private void addSome(ResolvedType type, Collection<?> all, Queue<Declared> ahead) {
-        int places = MOST_PLACES;
-        int elements = MOST_ELEMENTS;
+        int places = MAX_PLACES;
+        int elements = MAX_ELEMENTS;
         for (Object each : all) {
             add(type, each, ahead);
             if (--places == 0 || (each != null && --elements == 0)) {

@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * whose value is 0.
  *
  * <p>A false mismatch would prevent the application from starting, so the hash can be inconclusive. It is
- * {@linkplain #UNKNOWN unknown} if the call touched an object of another state, or more than {@value #MOST} values. It
- * also includes the number of reported writes. That number differs if only one of two processes has a tracked
- * collection, or a checkpoint with an array, and such hashes are not compared. For a replayed call, {@link #isWhole}
- * says whether the hash covers all writes.
+ * {@linkplain #UNKNOWN unknown} if the call touched an object of another state, or more than {@value #MAX_VALUES}
+ * values. It also includes the number of reported writes. That number differs if only one of two processes has a
+ * tracked collection, or a checkpoint with an array, and such hashes are not compared. For a replayed call,
+ * {@link #isWhole} says whether the hash covers all writes.
  *
  * @hidden Internal; not part of the API.
  */
@@ -68,7 +68,7 @@ public final class WrittenHash implements WrittenValues {
      */
     private static final int OF_UNSAVED_FIELD = 1_021;
 
-    private static final int MOST = 10_000;
+    private static final int MAX_VALUES = 10_000;
 
     /** The depth that entering a woven object consumes. Entering an immutable object consumes 1. */
     private static final int STEP = 3;
@@ -76,10 +76,10 @@ public final class WrittenHash implements WrittenValues {
     private static final int DEPTH = 3 * STEP;
 
     /** A larger unmodifiable collection is assumed to predate the call, and its elements are not hashed. */
-    private static final int MOST_ELEMENTS = 32;
+    private static final int MAX_ELEMENTS = 32;
 
     /** The same limit for a plain collection, such as one from a stream or a library. */
-    private static final int MOST_ELEMENTS_OF_PLAIN = 256;
+    private static final int MAX_ELEMENTS_OF_PLAIN = 256;
 
     private static final Set<Class<?>> ATOMICS = Set.of(AtomicInteger.class, AtomicLong.class, AtomicReference.class);
 
@@ -136,7 +136,7 @@ public final class WrittenHash implements WrittenValues {
         sum = 0;
         writes = 0;
         anyCopiedFields = false;
-        left = MOST;
+        left = MAX_VALUES;
     }
 
     /** Releases the objects of a call whose {@link #value} is not needed. */
@@ -203,7 +203,7 @@ public final class WrittenHash implements WrittenValues {
         if (value == null || Digest.tells(value)) {
             left--;
             add(Digest.of(value), 1);
-        } else if (later.size() < MOST) {
+        } else if (later.size() < MAX_VALUES) {
             later.add(value);
         } else {
             left = -1;
@@ -348,13 +348,13 @@ public final class WrittenHash implements WrittenValues {
             writes += OF_COPIED; // Another process may have a tracked collection in its place.
             return ofPlain(value);
         }
-        if (value instanceof byte[] bytes && bytes.length <= MOST) {
+        if (value instanceof byte[] bytes && bytes.length <= MAX_VALUES) {
             return Arrays.hashCode(bytes);
-        } else if (value instanceof int[] numbers && numbers.length <= MOST) {
+        } else if (value instanceof int[] numbers && numbers.length <= MAX_VALUES) {
             return Arrays.hashCode(numbers);
-        } else if (value instanceof long[] numbers && numbers.length <= MOST) {
+        } else if (value instanceof long[] numbers && numbers.length <= MAX_VALUES) {
             return Arrays.hashCode(numbers);
-        } else if (value instanceof double[] numbers && numbers.length <= MOST) {
+        } else if (value instanceof double[] numbers && numbers.length <= MAX_VALUES) {
             return Arrays.hashCode(numbers);
         }
         return value.getClass() == Date.class ? value.hashCode() : ofContents(value, DEPTH - 1);
@@ -368,7 +368,7 @@ public final class WrittenHash implements WrittenValues {
             return number.longValue();
         }
         try {
-            return ofElements(value, MOST_ELEMENTS_OF_PLAIN, DEPTH - 1);
+            return ofElements(value, MAX_ELEMENTS_OF_PLAIN, DEPTH - 1);
         } catch (ConcurrentModificationException byAnotherThread) {
             left = -1;
             return 0;
@@ -384,7 +384,7 @@ public final class WrittenHash implements WrittenValues {
             return of(optional.orElse(null), depth);
         }
         if (value.getClass().getName().startsWith("java.util.ImmutableCollections$")) {
-            return ofElements(value, MOST_ELEMENTS, depth);
+            return ofElements(value, MAX_ELEMENTS, depth);
         }
         passOver(value);
         return 0;

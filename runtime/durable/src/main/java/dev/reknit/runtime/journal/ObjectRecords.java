@@ -13,15 +13,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what a log has of one object. When many objects are recovered from one log, the first few go through it by themselves; then
- * it is read once for all others, and their records wait in memory. Without that, recovery would take the square of their number. Safe for use
- * by several threads.
+ * Reads what a log has of one object. When many objects are recovered from one log, the first few go through it by
+ * themselves; then it is read once for all others, and their records wait in memory. Without that, recovery would take
+ * the square of their number. Safe for use by several threads.
  */
 final class ObjectRecords {
     /** Each object goes through the log twice: for its checkpoints, and for its calls. */
     private static final int ALONE = 4;
 
-    private static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private int readings;
     /** Whether the log is too large for that, or damaged; then each object goes through it. */
@@ -49,7 +49,7 @@ final class ObjectRecords {
         }
 
         private void keep(long object, long position, int type, ByteBuffer data) {
-            if (object == 0 || bytes > MOST_BYTES) {
+            if (object == 0 || bytes > MAX_BYTES) {
                 return;
             }
             byte[] copy = new byte[data.remaining()];
@@ -108,7 +108,7 @@ final class ObjectRecords {
             isUseless = true; // What an object needs may be there all the same.
             return null;
         }
-        isUseless = all.bytes > MOST_BYTES;
+        isUseless = all.bytes > MAX_BYTES;
         if (isUseless) {
             return null;
         }

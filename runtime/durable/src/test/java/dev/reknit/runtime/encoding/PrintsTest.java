@@ -6,7 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PrintsTest {
-    private final Prints prints = new Prints();
+    private final Fingerprints prints = new Fingerprints();
 
     /** The halves of -1 cancel out. */
     @ParameterizedTest

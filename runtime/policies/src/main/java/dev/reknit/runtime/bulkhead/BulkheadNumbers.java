@@ -10,7 +10,7 @@ import java.util.List;
  * the weaver from the class file, so both apply the same rules.
  */
 public record BulkheadNumbers(int value, int waitingTaskQueue, long maxWait) {
-    private static final int MOST = 1_000_000;
+    private static final int MAX_PERMITS = 1_000_000;
 
     static BulkheadNumbers of(Bulkhead bulkhead) {
         return new BulkheadNumbers(bulkhead.value(), bulkhead.waitingTaskQueue(), bulkhead.maxWait());
@@ -19,12 +19,12 @@ public record BulkheadNumbers(int value, int waitingTaskQueue, long maxWait) {
     /** Every number that is out of range; empty if all are allowed. */
     public List<Violation> violations() {
         List<Violation> found = new ArrayList<>();
-        if (value < 1 || value > MOST) {
-            found.add(new Violation("value", Integer.toString(value), "1 to " + MOST));
+        if (value < 1 || value > MAX_PERMITS) {
+            found.add(new Violation("value", Integer.toString(value), "1 to " + MAX_PERMITS));
         }
-        if (waitingTaskQueue < 0 || waitingTaskQueue > MOST) {
+        if (waitingTaskQueue < 0 || waitingTaskQueue > MAX_PERMITS) {
             found.add(new Violation(
-                    "waitingTaskQueue", Integer.toString(waitingTaskQueue), "0 (nobody waits) to " + MOST));
+                    "waitingTaskQueue", Integer.toString(waitingTaskQueue), "0 (nobody waits) to " + MAX_PERMITS));
         }
         if (maxWait < 0) {
             found.add(new Violation("maxWait", Long.toString(maxWait), "0 or more"));

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class BreakerGroup implements BreakerSelector, Viewed {
-    static final int MOST_KEYS = 10_000;
+    static final int MAX_KEYS = 10_000;
 
     /** Stands for a key that is null. */
     private enum NoKey {
@@ -72,7 +72,7 @@ final class BreakerGroup implements BreakerSelector, Viewed {
         Caffeine<Object, Object> builder = Caffeine.newBuilder().executor(Runnable::run);
         this.breakers = byInstance
                 ? builder.weakKeys().build()
-                : builder.maximumWeight(MOST_KEYS)
+                : builder.maximumWeight(MAX_KEYS)
                         .<Object, Breaker>weigher((key, breaker) -> isKept(breaker) ? 0 : 1)
                         .build();
     }

@@ -78,7 +78,7 @@ public final class Inputs {
 
     /** Marks a stream, and returns the number of bytes available at the mark. */
     private static int marked(InputStream stream) {
-        stream.mark(Position.MOST_KEPT);
+        stream.mark(Position.MAX_KEPT);
         try {
             return stream.available();
         } catch (IOException closed) {

@@ -8,7 +8,7 @@ import java.io.IOException;
  */
 final class Position {
     /** The read limit of the mark: how much a stream may have to buffer for another attempt. */
-    static final int MOST_KEPT = 128 * 1024;
+    static final int MAX_KEPT = 128 * 1024;
 
     private final Resettable source;
     private boolean marked;
@@ -43,7 +43,7 @@ final class Position {
      */
     int mark(int limit) {
         marked &= !moved;
-        return marked ? Math.max(limit, MOST_KEPT) : limit;
+        return marked ? Math.max(limit, MAX_KEPT) : limit;
     }
 
     /** See {@link Input#rewind}. */

@@ -16,7 +16,7 @@ final class WatchedReader extends FilterReader implements Input {
     private static boolean marks(Reader reader) {
         try {
             if (reader.markSupported()) {
-                reader.mark(Position.MOST_KEPT);
+                reader.mark(Position.MAX_KEPT);
                 return true;
             }
         } catch (IOException closed) {

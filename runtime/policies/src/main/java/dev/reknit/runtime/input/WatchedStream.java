@@ -12,7 +12,7 @@ final class WatchedStream extends FilterInputStream implements Input {
         super(stream);
         boolean marks = stream.markSupported();
         if (marks) {
-            stream.mark(Position.MOST_KEPT);
+            stream.mark(Position.MAX_KEPT);
         }
         this.position = new Position(stream::reset, marks);
     }

@@ -13,7 +13,7 @@ import java.util.List;
 
 /** Keeps the latest events as numbered lines, starting with the first request for them. Thread-safe. */
 final class LatestEvents implements OccurrenceListener {
-    private static final int MOST = 1_000;
+    private static final int MAX_EVENTS = 1_000;
 
     private final Deque<String> lines = new ArrayDeque<>();
 
@@ -51,7 +51,7 @@ final class LatestEvents implements OccurrenceListener {
         synchronized (this) {
             latest++;
             lines.addLast(line.toString());
-            if (lines.size() > MOST) {
+            if (lines.size() > MAX_EVENTS) {
                 lines.removeFirst();
             }
         }

@@ -21,7 +21,7 @@ public record RateLimitNumbers(
     public static final String WEIGHTS =
             "-1 (none), or the index of a parameter that is an int, a long, an array, a collection or a map";
 
-    private static final int MOST_ROLLING = 1_000_000;
+    private static final int MAX_ROLLING = 1_000_000;
     private static final long SHORTEST_PERMIT_NANOS = 1_000;
 
     static RateLimitNumbers of(RateLimit limit) {
@@ -111,7 +111,7 @@ public record RateLimitNumbers(
     private long mostPermits() {
         return switch (type) {
             case FIXED -> Integer.MAX_VALUE;
-            case ROLLING -> MOST_ROLLING;
+            case ROLLING -> MAX_ROLLING;
             case SMOOTH ->
                 Math.max(1, Math.min(Integer.MAX_VALUE, Nanos.of(window, windowUnit) / SHORTEST_PERMIT_NANOS));
         };

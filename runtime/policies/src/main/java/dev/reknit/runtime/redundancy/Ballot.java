@@ -132,17 +132,17 @@ final class Ballot {
         List<Answer> answers = new ArrayList<>();
         votes.forEach(each -> answers.add(new Answer(each.choice.name(), each.value, each.failure)));
         failures.all().forEach(each -> answers.add(new Answer(each.instance(), null, each.failure())));
-        String told = Stream.concat(
+        String listed = Stream.concat(
                         votes.stream().map(each -> each.choice.name() + ": " + each.text()),
                         failures.all().stream()
                                 .map(each -> each.instance() + " failed: " + Fields.describe(each.failure())))
-                .limit(Failures.TOLD)
+                .limit(Failures.MAX_LISTED)
                 .collect(Collectors.joining("; "));
         boolean lookAlike = votes.size() > 1
                 && failures.isEmpty()
                 && votes.stream().map(Vote::text).distinct().count() == 1;
         return new NoMajorityException(
-                what + ": " + told
+                what + ": " + listed
                         + (lookAlike
                                 ? "; if these are equivalent, implement equals, or name a method in"
                                         + " Redundant.agree"

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 /** The failures of one call so far, in the order of the attempts. Used by one thread at a time. */
 final class Failures {
     /** How many failures an exception's message describes; its list contains all. */
-    static final int TOLD = 8;
+    static final int MAX_LISTED = 8;
 
     private final List<InstanceFailure> failures = new ArrayList<>(2);
 
@@ -44,11 +44,11 @@ final class Failures {
 
     /** The exception that says that all failed. */
     AllInstancesFailedException allFailed(String what) {
-        String told = failures.stream()
-                .limit(TOLD)
+        String listed = failures.stream()
+                .limit(MAX_LISTED)
                 .map(each -> each.instance() + ": " + Fields.describe(each.failure()))
                 .collect(Collectors.joining("; "));
-        String more = failures.size() > TOLD ? "; and " + (failures.size() - TOLD) + " more" : "";
-        return new AllInstancesFailedException(what + ": " + told + more, failures);
+        String more = failures.size() > MAX_LISTED ? "; and " + (failures.size() - MAX_LISTED) + " more" : "";
+        return new AllInstancesFailedException(what + ": " + listed + more, failures);
     }
 }

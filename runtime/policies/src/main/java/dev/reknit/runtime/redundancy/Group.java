@@ -155,7 +155,7 @@ final class Group implements InvocationHandler {
         if (known == null) {
             known = createHealth(plan);
             // Not under the lock: an observer may query this group.
-            known.numbers().tellOnce(plan.site().owner(), Environment.current());
+            known.numbers().reportOnce(plan.site().owner(), Environment.current());
             prober.restart(plan);
         } else if (known.adopt(plan)) {
             prober.start(plan);

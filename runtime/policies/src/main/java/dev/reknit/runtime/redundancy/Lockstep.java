@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * executed it catch up on it first. Thread-safe.
  */
 final class Lockstep {
-    private static final int MOST_MISSED = 100;
+    private static final int MAX_MISSED = 100;
 
     private static final StateTransfer BY_INTERFACE = new StateTransfer() {
         @Override
@@ -110,7 +110,7 @@ final class Lockstep {
             record.missed.add(() -> attempt.start(call.choice(each)) instanceof CompletionStage<?> stage
                     ? stage.toCompletableFuture().get()
                     : null);
-            record.behind = record.missed.size() > MOST_MISSED;
+            record.behind = record.missed.size() > MAX_MISSED;
         }
     }
 }

@@ -14,7 +14,7 @@ final class PhiDetector {
     private static final double SMOOTHING = 0.05;
 
     /** The deviation is taken to be at least this share of the mean: few samples look more regular than they are. */
-    private static final double LEAST_DEVIATION = 0.1;
+    private static final double MIN_DEVIATION = 0.1;
 
     private double mean;
     private double variance;
@@ -61,7 +61,7 @@ final class PhiDetector {
         if (!heard) {
             return 0;
         }
-        double deviation = Math.max(Math.sqrt(variance), LEAST_DEVIATION * mean);
+        double deviation = Math.max(Math.sqrt(variance), MIN_DEVIATION * mean);
         double late = (now - last - mean) / deviation;
         double logit = late * (1.5976 + 0.070566 * late * late);
         // The logarithm of 1 + e^x without overflow.

@@ -18,7 +18,7 @@ import java.util.Set;
  */
 final class PoolLifelines {
     /** The maximum number of departed instances that are remembered. */
-    private static final int MOST_ABSENT = 100;
+    private static final int MAX_ABSENT = 100;
 
     private final Environment environment;
     private final Map<String, Subject> subjects = new LinkedHashMap<>();
@@ -87,7 +87,7 @@ final class PoolLifelines {
         }
         subject.ended =
                 subject.ended.plus(line.lifeline.seen(environment.clock().nanoTime(), Lifeline.EVER));
-        if (subject.lines.isEmpty() && absent.add(subject.meters.subject()) && absent.size() > MOST_ABSENT) {
+        if (subject.lines.isEmpty() && absent.add(subject.meters.subject()) && absent.size() > MAX_ABSENT) {
             String oldest = absent.iterator().next();
             absent.remove(oldest);
             subjects.remove(oldest);

@@ -19,7 +19,7 @@ final class PoolWarnings {
     private static final int RENEWALS = 10;
 
     private final FieldPlan plan;
-    private final Set<String> told = ConcurrentHashMap.newKeySet();
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
     private final AtomicInteger renewals = new AtomicInteger();
 
     PoolWarnings(FieldPlan plan) {
@@ -32,7 +32,7 @@ final class PoolWarnings {
         Arrays.stream(now.instances())
                 .map(Object::getClass)
                 .distinct()
-                .filter(each -> told.add(each.getName()))
+                .filter(each -> reported.add(each.getName()))
                 .forEach(each -> look(each, environment));
         SuccessRates.Settings outliers = plan.outliers();
         if (outliers != null && now.size() <= outliers.factor() * outliers.factor() + 1) {
@@ -70,7 +70,7 @@ final class PoolWarnings {
 
     private void report(String policy, Notice notice, Environment environment) {
         String reason = notice.text();
-        if (told.add(reason)) {
+        if (reported.add(reason)) {
             environment.publish(new Event.PolicyWithoutEffect(plan.site(), policy, reason));
         }
     }

@@ -42,7 +42,7 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
     private volatile List<String> instances = List.of();
 
     private volatile int size;
-    private final AtomicBoolean told = new AtomicBoolean();
+    private final AtomicBoolean reported = new AtomicBoolean();
 
     private final Map<Fault, Counter> faults = new EnumMap<>(Fault.class);
 
@@ -71,8 +71,8 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
     }
 
     /** Announces this field to observers, once. */
-    void tellOnce(Class<?> owner, Environment environment) {
-        if (!told.getAndSet(true)) {
+    void reportOnce(Class<?> owner, Environment environment) {
+        if (!reported.getAndSet(true)) {
             environment.shown(owner);
         }
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Prober {
     /** Each probe that ignores its interrupt keeps a thread. */
-    private static final int MOST_UNDER_WAY = 8;
+    private static final int MAX_UNDER_WAY = 8;
 
     private final Group group;
     private volatile boolean stopped;
@@ -172,7 +172,7 @@ final class Prober {
         if (!pulse.begin()) {
             return;
         }
-        if (pulse.underWay.get() >= MOST_UNDER_WAY) {
+        if (pulse.underWay.get() >= MAX_UNDER_WAY) {
             ended(plan, record, pulse, "earlier probes are still running, although they were interrupted");
         } else if (plan.environment().scheduler() == SystemTime.INSTANCE && probe.phi() == 0) {
             // Not with phi, which would take the time in the queue for silence.

@@ -27,7 +27,7 @@ public final class RedundantField {
     private volatile @Nullable FieldPlan plan;
 
     /** Creates the proxies; null before the class was generated, or if that is impossible. */
-    private FrontWriter.@Nullable Factory factory;
+    private ProxyWriter.@Nullable Factory factory;
 
     private boolean probed;
     private volatile boolean generated;
@@ -63,7 +63,7 @@ public final class RedundantField {
                     + "; it must be an interface, and not a sealed one");
         }
         Group group = new Group(this, owner);
-        FrontWriter.Factory known = factory();
+        ProxyWriter.Factory known = factory();
         // A test that makes no call would find the timer left behind.
         if (probed && Environment.current() == Environment.system()) {
             try {
@@ -89,11 +89,11 @@ public final class RedundantField {
         return made;
     }
 
-    private FrontWriter.@Nullable Factory factory() {
+    private ProxyWriter.@Nullable Factory factory() {
         if (!generated) {
             synchronized (this) {
                 if (!generated) {
-                    factory = FrontWriter.generate(lookup, field().getType());
+                    factory = ProxyWriter.generate(lookup, field().getType());
                     Redundant written = field().getAnnotation(Redundant.class);
                     probed = PoolWarnings.hasProbe(field().getType())
                             || (written != null && !written.probe().isEmpty());

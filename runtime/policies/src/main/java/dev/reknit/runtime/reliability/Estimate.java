@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record Estimate(Lifetimes seen, double confidence) {
     /** With fewer failures, the upper bound of a time is ten times the lower one and more. */
-    private static final int TELLING = 3;
+    private static final int MIN_FAILURES = 3;
 
     private static final double HOUR = TimeUnit.HOURS.toNanos(1);
 
@@ -43,7 +43,7 @@ public record Estimate(Lifetimes seen, double confidence) {
      * magnitude.
      */
     public boolean isSignificant() {
-        return seen.failures() >= TELLING;
+        return seen.failures() >= MIN_FAILURES;
     }
 
     /** An alias of {@link #isSignificant}. */

@@ -60,29 +60,29 @@ class BreakerGroupTest {
 
     @Test
     void keysWithoutEnd_areForgotten() {
-        flood(3 * BreakerGroup.MOST_KEYS);
-        assertThat(group.all()).hasSizeLessThanOrEqualTo(BreakerGroup.MOST_KEYS);
+        flood(3 * BreakerGroup.MAX_KEYS);
+        assertThat(group.all()).hasSizeLessThanOrEqualTo(BreakerGroup.MAX_KEYS);
     }
 
     @Test
     void openBreaker_isNotForgotten() {
         List<Integer> open = IntStream.range(0, 200).boxed().toList();
         open.forEach(this::fail);
-        flood(3 * BreakerGroup.MOST_KEYS);
+        flood(3 * BreakerGroup.MAX_KEYS);
         assertThat(open).allMatch(each -> of(each).state() == BreakerState.OPEN);
-        assertThat(group.all()).hasSizeLessThanOrEqualTo(BreakerGroup.MOST_KEYS + open.size());
+        assertThat(group.all()).hasSizeLessThanOrEqualTo(BreakerGroup.MAX_KEYS + open.size());
     }
 
     @Test
     void openBreakerOfAKeyNeverSeenAgain_isForgottenAfterItsDelay() {
         for (int round = 0; round < 5; round++) {
-            for (int i = 0; i < BreakerGroup.MOST_KEYS; i++) {
+            for (int i = 0; i < BreakerGroup.MAX_KEYS; i++) {
                 fail(round + ":" + i);
             }
             clock.pass(DELAY);
         }
         flood(1);
-        assertThat(group.all()).hasSizeLessThanOrEqualTo(BreakerGroup.MOST_KEYS);
+        assertThat(group.all()).hasSizeLessThanOrEqualTo(BreakerGroup.MAX_KEYS);
     }
 
     @Test
@@ -92,14 +92,14 @@ class BreakerGroupTest {
         clock.pass(DELAY);
         first.ended(first.enter(clock), false, clock);
         assertThat(changes).containsExactly("m()[first] OPEN", "m()[first] HALF_OPEN", "m()[first] CLOSED");
-        flood(10 * BreakerGroup.MOST_KEYS);
+        flood(10 * BreakerGroup.MAX_KEYS);
         assertThat(of("first")).isNotSameAs(first);
     }
 
     @Test
     void forcedBreaker_isNotForgotten() {
         of("forced").force(BreakerState.DISABLED, clock);
-        flood(3 * BreakerGroup.MOST_KEYS);
+        flood(3 * BreakerGroup.MAX_KEYS);
         assertThat(of("forced").state()).isEqualTo(BreakerState.DISABLED);
     }
 
@@ -107,7 +107,7 @@ class BreakerGroupTest {
     void forgottenWhileItOpens_isPutBack() {
         Breaker first = of("first");
         long ticket = first.enter(clock);
-        flood(10 * BreakerGroup.MOST_KEYS);
+        flood(10 * BreakerGroup.MAX_KEYS);
         assertThat(group.all()).doesNotContain(first);
         first.ended(ticket, true, clock);
         assertThat(of("first")).isSameAs(first);
@@ -117,7 +117,7 @@ class BreakerGroupTest {
     void ticketOfAForgottenBreaker_meansNothingToItsSuccessor() {
         Breaker first = of("first");
         long ticket = first.enter(clock);
-        flood(10 * BreakerGroup.MOST_KEYS);
+        flood(10 * BreakerGroup.MAX_KEYS);
         Breaker second = of("first");
         assertThat(second).isNotSameAs(first);
         second.ended(ticket, true, clock);
@@ -183,7 +183,7 @@ class BreakerGroupTest {
                 .filter(each -> each.state() == BreakerState.OPEN)
                 .toList();
         assertThat(open).isNotEmpty();
-        flood(3 * BreakerGroup.MOST_KEYS);
-        assertThat(group.all()).containsAll(open).hasSizeLessThanOrEqualTo(BreakerGroup.MOST_KEYS + open.size());
+        flood(3 * BreakerGroup.MAX_KEYS);
+        assertThat(group.all()).containsAll(open).hasSizeLessThanOrEqualTo(BreakerGroup.MAX_KEYS + open.size());
     }
 }

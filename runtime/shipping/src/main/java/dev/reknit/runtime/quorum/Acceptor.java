@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * use by several threads.
  */
 final class Acceptor {
-    static final int MOST_NAMES = 10_000;
+    static final int MAX_NAMES = 10_000;
 
     private static final long ROLL = 0;
 
@@ -113,8 +113,8 @@ final class Acceptor {
     private @Nullable Reply enrol(String name, Stored stored) throws IOException {
         boolean changesMembers = name.equals(Reconfiguration.REGISTER)
                 || stored.roll.membership().isJoint();
-        if (stored.roll.cells().size() >= MOST_NAMES && !changesMembers) {
-            return Reply.failed("it has " + MOST_NAMES + " names, and takes no more; use another quorum for " + name);
+        if (stored.roll.cells().size() >= MAX_NAMES && !changesMembers) {
+            return Reply.failed("it has " + MAX_NAMES + " names, and takes no more; use another quorum for " + name);
         }
         long cell = draw();
         return store.replace(cell, null, Register.BLANK.bytes()) ? change(stored, stored.roll.with(name, cell)) : null;

@@ -107,16 +107,16 @@ final class FolderMemberStore implements MemberStore {
     /** Creates a cell unless it exists. This is atomic, because renaming onto a non-empty folder fails. */
     private boolean create(Path cell, byte[] bytes) throws IOException {
         String name = name(1);
-        Path unborn = Files.createDirectory(folder.resolve(name + ".tmp"));
+        Path temporary = Files.createDirectory(folder.resolve(name + ".tmp"));
         try {
-            SharedFiles.create(unborn.resolve(name), bytes);
-            Files.createFile(unborn.resolve(name + HEAD));
-            SharedFiles.sync(unborn);
-            Files.move(unborn, cell, StandardCopyOption.ATOMIC_MOVE);
+            SharedFiles.create(temporary.resolve(name), bytes);
+            Files.createFile(temporary.resolve(name + HEAD));
+            SharedFiles.sync(temporary);
+            Files.move(temporary, cell, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            Files.deleteIfExists(unborn.resolve(name));
-            Files.deleteIfExists(unborn.resolve(name + HEAD));
-            Files.deleteIfExists(unborn);
+            Files.deleteIfExists(temporary.resolve(name));
+            Files.deleteIfExists(temporary.resolve(name + HEAD));
+            Files.deleteIfExists(temporary);
             if (current(cell) == null) {
                 throw e;
             }

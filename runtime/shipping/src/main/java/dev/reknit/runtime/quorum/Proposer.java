@@ -261,28 +261,28 @@ final class Proposer {
         return rounds.ask(
                         seeds,
                         Request.of(Step.DESCRIBE, Membership.NONE),
-                        replies -> told(replies).size() > seeds.size() / 2)
+                        replies -> memberships(replies).size() > seeds.size() / 2)
                 .thenApply(this::discover);
     }
 
     private Membership discover(Map<String, Reply> replies) {
-        List<Membership> told = told(replies.values());
-        if (told.isEmpty()) {
+        List<Membership> memberships = memberships(replies.values());
+        if (memberships.isEmpty()) {
             throw replies.values().stream().allMatch(Reply::isGranted)
                     ? new QuorumException(
                             "there is no quorum in these stores. If they are new, create it: reknit quorum create "
                                     + String.join(",", seeds))
                     : new Setback("no member of the quorum is found. " + Rounds.troubles(replies));
         }
-        if (told.stream().map(Membership::quorum).distinct().count() > 1) {
+        if (memberships.stream().map(Membership::quorum).distinct().count() > 1) {
             throw new QuorumException(
                     String.join(", ", seeds) + " belong to different quorums; name the members of one");
         }
-        told.forEach(this::learn);
+        memberships.forEach(this::learn);
         return known();
     }
 
-    private static List<Membership> told(Collection<Reply> replies) {
+    private static List<Membership> memberships(Collection<Reply> replies) {
         return replies.stream()
                 .map(each -> each.roll().membership())
                 .filter(Membership::exists)

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  */
 record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator random, long patienceNanos) {
     private static final int PAUSES_IN_PATIENCE = 1000;
-    private static final int MOST_DOUBLINGS = 5;
+    private static final int MAX_DOUBLINGS = 5;
 
     /**
      * Sends a request to all places. Completes when the replies suffice, all places have replied, or half of the
@@ -96,7 +96,7 @@ record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator
             } else if (isOverdue(began)) {
                 result.completeExceptionally(new QuorumException(String.valueOf(failure.getMessage())));
             } else {
-                long pause = random.nextLong((patienceNanos / PAUSES_IN_PATIENCE) << Math.min(made, MOST_DOUBLINGS));
+                long pause = random.nextLong((patienceNanos / PAUSES_IN_PATIENCE) << Math.min(made, MAX_DOUBLINGS));
                 var unusedHandle = scheduler.schedule(pause, () -> persist(attempt, began, made + 1, result));
             }
         });

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class StoreNetwork implements Network, AutoCloseable {
 
     private static final Pattern PASSWORD = Pattern.compile("(?i)(?<=[?&;])\\w*password=[^&;#]*[&;]?");
-    private static final int MOST_WAITING = 4096;
+    private static final int MAX_WAITING = 4096;
     private static final long CLOSING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Environment environment = Environment.current();
@@ -145,7 +145,7 @@ final class StoreNetwork implements Network, AutoCloseable {
             if (busy && sent - askedNanos > timeoutNanos) {
                 note(Reply.SILENCE);
             }
-            if (thread.getQueue().size() < MOST_WAITING) {
+            if (thread.getQueue().size() < MAX_WAITING) {
                 thread.execute(() -> {
                     if (System.nanoTime() - sent < timeoutNanos) {
                         replies.accept(answer(request));

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PinnedStore extends ForwardingStore {
     private final SortedMap<Long, Snapshot> snapshots = new TreeMap<>();
-    private final Set<Snapshot> doomed = new LinkedHashSet<>();
+    private final Set<Snapshot> pendingDeletions = new LinkedHashSet<>();
 
     /** A cached list of the snapshots, so that pins are cheap to create and compare; empty after a change. */
     private List<Snapshot> listed = List.of();
@@ -76,8 +76,8 @@ final class PinnedStore extends ForwardingStore {
     synchronized void unpin() {
         pinned = false;
         if (store.failure() == null) {
-            doomed.forEach(store::deleteSnapshot);
-            doomed.clear();
+            pendingDeletions.forEach(store::deleteSnapshot);
+            pendingDeletions.clear();
         }
     }
 
@@ -94,7 +94,9 @@ final class PinnedStore extends ForwardingStore {
 
     @Override
     public synchronized List<Snapshot> snapshots() {
-        return store.snapshots().stream().filter(each -> !doomed.contains(each)).toList();
+        return store.snapshots().stream()
+                .filter(each -> !pendingDeletions.contains(each))
+                .toList();
     }
 
     @Override
@@ -108,7 +110,7 @@ final class PinnedStore extends ForwardingStore {
     }
 
     private synchronized Snapshot undeleted(Snapshot snapshot) {
-        if (doomed.contains(snapshot)) {
+        if (pendingDeletions.contains(snapshot)) {
             throw new StoreException(
                     "Cannot read snapshot " + snapshot.number() + " in " + store + ": it was deleted.", null);
         }
@@ -120,7 +122,7 @@ final class PinnedStore extends ForwardingStore {
         snapshots.remove(snapshot.number());
         listed = List.of();
         if (pinned && snapshot.number() <= newestPinned) {
-            doomed.add(snapshot);
+            pendingDeletions.add(snapshot);
         } else {
             store.deleteSnapshot(snapshot);
         }

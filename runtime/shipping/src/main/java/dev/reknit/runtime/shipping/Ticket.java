@@ -26,7 +26,7 @@ record Ticket(long token, String site, List<Long> claims, long resumedAt, String
     static final Ticket NONE = new Ticket(0, "", List.of(), Long.MAX_VALUE, "");
     static final String FILE = StoreLayout.TICKET;
 
-    private static final int MOST_CLAIMS = 16;
+    private static final int MAX_CLAIMS = 16;
 
     boolean owns(Terms.@Nullable Term term) {
         return term != null && (term.isLost() ? term.token() == token : claims.contains(term.claim()));
@@ -35,7 +35,7 @@ record Ticket(long token, String site, List<Long> claims, long resumedAt, String
     Ticket claiming(long claim) {
         List<Long> last = Stream.concat(Stream.of(claim), claims.stream())
                 .distinct()
-                .limit(MOST_CLAIMS)
+                .limit(MAX_CLAIMS)
                 .toList();
         return new Ticket(token, site, last, resumedAt, ending);
     }

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
  */
 final class Upload {
     private static final int SMALL_EXTENT = 256 << 10;
-    private static final int FEWEST_TAILS = 100;
-    private static final int MOST_TAILS = 2_000;
+    private static final int MIN_TAILS = 100;
+    private static final int MAX_TAILS = 2_000;
     private static final int FILES_PER_TAIL = 5;
     private static final long TOLERATED_GARBAGE = 1 << 20;
 
@@ -190,7 +190,7 @@ final class Upload {
 
     /** Returns whether tails have piled up, or cannot express the change. A large index is written less often. */
     boolean needsIndex() {
-        int mostTails = Math.min(MOST_TAILS, Math.max(FEWEST_TAILS, sent.size() / FILES_PER_TAIL));
+        int mostTails = Math.min(MAX_TAILS, Math.max(MIN_TAILS, sent.size() / FILES_PER_TAIL));
         return tails >= mostTails || garbageLeft <= 0 || isRewritten || followsErasure || !lost.isEmpty();
     }
 

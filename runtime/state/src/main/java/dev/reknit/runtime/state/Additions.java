@@ -42,7 +42,7 @@ public final class Additions {
             EnumMap.class);
 
     /** How far to look ahead for the position from which the copy and the collection match again. */
-    private static final int MOST_SKIPPED = 8;
+    private static final int MAX_SKIPPED = 8;
 
     private final Contents before;
     private final Contents now;
@@ -92,7 +92,7 @@ public final class Additions {
 
     /** Guesses whether a mismatch is an insertion rather than a removal. */
     private boolean isAdded(int old, int at) {
-        for (int skipped = 1; skipped <= MOST_SKIPPED; skipped++) {
+        for (int skipped = 1; skipped <= MAX_SKIPPED; skipped++) {
             if (isSame(old + skipped, at)) {
                 return false;
             }

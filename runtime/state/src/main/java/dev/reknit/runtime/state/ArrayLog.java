@@ -15,7 +15,7 @@ public final class ArrayLog {
     static final Undo WHOLE = new WholeUndo();
 
     /** The longest array that is compared with its copy. Comparing takes many times as long as copying. */
-    private static final int MOST_COMPARED = 1 << 12;
+    private static final int MAX_COMPARED = 1 << 12;
 
     /** Logging and committing one element takes about as long as copying and comparing this many. */
     private static final int ELEMENT_COST = 256;
@@ -154,7 +154,7 @@ public final class ArrayLog {
     /** Reports the elements that differ from a copy. */
     static void tell(Object array, Object before, WrittenValues to) {
         int length = Array.getLength(array);
-        if (length > MOST_COMPARED || !to.follows(array)) {
+        if (length > MAX_COMPARED || !to.follows(array)) {
             to.passedOver();
             return;
         }

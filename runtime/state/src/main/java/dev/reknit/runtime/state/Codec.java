@@ -30,7 +30,7 @@ abstract class Codec<T, S> {
     }
 
     /** Reports the fields that differ from the saved contents, if this codec saves fields. */
-    void tellReplaced(T object, S saved, WrittenValues to) throws Throwable {}
+    void reportReplaced(T object, S saved, WrittenValues to) throws Throwable {}
 
     /** Enumerates the objects that the contents refer to. */
     void references(S saved, References to) {}

@@ -18,7 +18,7 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
     private final Slot[] slots;
 
     /** Whether any field is reported when it changes: one that is neither final nor volatile. */
-    private final boolean anyTold;
+    private final boolean anyReported;
 
     /** One field; without a setter if it is final. */
     private record Slot(
@@ -42,7 +42,7 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
         }
 
         /** A volatile field is not reported, because another thread may have written it. */
-        boolean isTold() {
+        boolean isReported() {
             return setter != null && !isVolatile;
         }
     }
@@ -52,7 +52,7 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
     private FieldsCodec(Slot[] slots, boolean isTransient) {
         this.isTransient = isTransient;
         this.slots = slots;
-        this.anyTold = !isTransient && Arrays.stream(slots).anyMatch(Slot::isTold);
+        this.anyReported = !isTransient && Arrays.stream(slots).anyMatch(Slot::isReported);
     }
 
     /**
@@ -100,12 +100,12 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
     }
 
     @Override
-    void tellReplaced(Object object, @Nullable Object[] saved, WrittenValues to) throws Throwable {
-        if (!anyTold || !to.followsFields(object)) {
+    void reportReplaced(Object object, @Nullable Object[] saved, WrittenValues to) throws Throwable {
+        if (!anyReported || !to.followsFields(object)) {
             return;
         }
         for (int i = 0; i < slots.length; i++) {
-            if (slots[i].isTold()) {
+            if (slots[i].isReported()) {
                 Object now = (Object) slots[i].getter().invokeExact(object);
                 if (slots[i].differ(now, saved[i])) {
                     to.replaced(object, saved[i], now);

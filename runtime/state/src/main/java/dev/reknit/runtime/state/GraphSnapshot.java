@@ -92,12 +92,12 @@ final class GraphSnapshot extends Several {
      * Reports the followed objects that have changed, the new values of their fields, and the additions to collections.
      * Runs no application code.
      */
-    void tellChanged(WrittenValues to) {
+    void reportChanged(WrittenValues to) {
         for (Saved<?, ?> each : independent) {
             if (to.followsCopied(each.object()) && !each.holds()) {
                 to.changed(each.object());
             }
-            each.tellReplaced(to);
+            each.reportReplaced(to);
             Additions.tell(each, to);
         }
         for (Saved<?, ?> each : asking) {
@@ -160,8 +160,8 @@ final class GraphSnapshot extends Several {
         Set<Saved<?, ?>> before = Set.of();
         for (int pass = 0; pass < MAX_PASSES; pass++) {
             Set<Saved<?, ?>> written = new HashSet<>();
-            mend(independent, written);
-            mend(asking, written);
+            repair(independent, written);
+            repair(asking, written);
             if (written.isEmpty()) {
                 return List.of();
             }
@@ -172,7 +172,7 @@ final class GraphSnapshot extends Several {
             Collections.reverse(asking);
         }
         // The last pass may have called overridden mutators again.
-        mend(independent, new HashSet<>());
+        repair(independent, new HashSet<>());
         return damages();
     }
 
@@ -208,7 +208,7 @@ final class GraphSnapshot extends Several {
         return damages;
     }
 
-    private static void mend(List<Saved<?, ?>> all, Set<Saved<?, ?>> written) {
+    private static void repair(List<Saved<?, ?>> all, Set<Saved<?, ?>> written) {
         for (Saved<?, ?> each : all) {
             if (!each.holds()) {
                 each.write();

@@ -50,7 +50,7 @@ final class LoggedEntries {
             if (how == SnapshotUndo.SNAPSHOT) {
                 copied = true;
                 if (written != null) {
-                    ((GraphSnapshot) Objects.requireNonNull(references[first])).tellChanged(written);
+                    ((GraphSnapshot) Objects.requireNonNull(references[first])).reportChanged(written);
                 }
             } else if (end > from && how != EntryStack.NOTHING) {
                 if (how.isOfFields) {
@@ -59,7 +59,7 @@ final class LoggedEntries {
                     collections += digest(how, first, end - 1, (int) start, endOfNumbers - 1);
                 }
                 if (written != null) {
-                    tellWritten(how, first, end - 1, endOfNumbers - 1, written);
+                    reportWritten(how, first, end - 1, endOfNumbers - 1, written);
                 }
             }
             end = first;
@@ -85,7 +85,7 @@ final class LoggedEntries {
         return Digest.mix(1, digest);
     }
 
-    private void tellWritten(Undo how, int first, int end, int endOfNumbers, WrittenValues to) {
+    private void reportWritten(Undo how, int first, int end, int endOfNumbers, WrittenValues to) {
         @Nullable Object[] references = log.references;
         if (how == FieldsUndo.FIELDS) {
             to.fields(Objects.requireNonNull(references[end - 1]), references, first, end - 1);
@@ -93,7 +93,7 @@ final class LoggedEntries {
             ArrayLog.tell(Objects.requireNonNull(references[end - 1]), (int) log.numbers[endOfNumbers - 1], to);
         } else if (how == ArrayLog.WHOLE) {
             ArrayLog.tell(Objects.requireNonNull(references[end - 1]), Objects.requireNonNull(references[first]), to);
-        } else if (to.isWhole() && how.isAboutState && !tellsPlace(how, first, end)) {
+        } else if (to.isWhole() && how.isAboutState && !reportsPlace(how, first, end)) {
             to.passedOver();
         }
     }
@@ -102,7 +102,7 @@ final class LoggedEntries {
      * Returns whether an entry's hash identifies the changed position in a collection. That is not the case for an
      * entry with many elements, any of which may have been removed or moved.
      */
-    private boolean tellsPlace(Undo how, int first, int end) {
+    private boolean reportsPlace(Undo how, int first, int end) {
         if (!how.isOfCollections) {
             return false;
         }

@@ -30,7 +30,7 @@ public record RandomPosition(long seed, boolean waits, int steps) {
     /** Two numbers of 53 bits, each made in two steps. */
     private static final int STEPS_FOR_TWO = 4;
 
-    private static final int MOST_STEPS = 1 << 22;
+    private static final int MAX_STEPS = 1 << 22;
 
     /** The size of the serialized fields: a boolean, a double and a long. One end marker follows them. */
     private static final int FIELDS = 1 + Double.BYTES + Long.BYTES;
@@ -66,7 +66,7 @@ public record RandomPosition(long seed, boolean waits, int steps) {
         for (int i = 0; i < STEPS_FOR_TWO; i++) {
             at = back(at);
         }
-        for (int steps = 0; steps <= MOST_STEPS; steps++) {
+        for (int steps = 0; steps <= MAX_STEPS; steps++) {
             if (second(at) == waiting) {
                 return new RandomPosition(at, true, steps);
             }

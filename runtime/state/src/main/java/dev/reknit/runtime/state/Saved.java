@@ -65,9 +65,9 @@ final class Saved<T, S> {
     }
 
     /** Reports the fields that differ from this copy. */
-    void tellReplaced(WrittenValues to) {
+    void reportReplaced(WrittenValues to) {
         try {
-            codec.tellReplaced(object, contents, to);
+            codec.reportReplaced(object, contents, to);
         } catch (RuntimeException | Error unchecked) {
             throw unchecked;
         } catch (Throwable impossible) {

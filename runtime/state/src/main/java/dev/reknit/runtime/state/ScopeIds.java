@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Generates the epochs of one thread's scopes. They increase, and are unique within the process. */
 final class ScopeIds {
-    private static final long FEWEST = 1 << 16;
-    private static final long MOST = 1L << 40;
+    private static final long MIN_IDS = 1 << 16;
+    private static final long MAX_IDS = 1L << 40;
     private static final AtomicLong NEXT = new AtomicLong(1);
 
     /** The start of this thread's current range of numbers, which ends before {@code limit}. */
@@ -45,7 +45,7 @@ final class ScopeIds {
         if (limit > 0) {
             usedUp.add(new Lot(first, limit));
         }
-        long count = Math.min(FEWEST << usedUp.size(), MOST);
+        long count = Math.min(MIN_IDS << usedUp.size(), MAX_IDS);
         first = NEXT.getAndAdd(count);
         next = first;
         limit = first + count;

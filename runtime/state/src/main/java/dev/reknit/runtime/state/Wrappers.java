@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Wrappers {
     /** The maximum number of objects examined per argument, nearest first. */
-    private static final int MOST = 1 << 12;
+    private static final int MAX_OBJECTS = 1 << 12;
 
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
@@ -54,7 +54,7 @@ final class Wrappers {
      * @param takes returns true if it accepts an object, whose contents are then not searched
      */
     void offer(Object argument, Predicate<Object> takes) {
-        left = MOST;
+        left = MAX_OBJECTS;
         add(argument);
         for (Object next = ahead.poll(); next != null; next = ahead.poll()) {
             if (!(CopyRules.isCopied(next) && takes.test(next))) {

@@ -12,28 +12,28 @@ final class Advice {
 
     /** Returns the failure and its remedy, without a final full stop. */
     static String on(Throwable failure) {
-        String told = told(failure);
+        String describe = describe(failure);
         if (failure instanceof RemoteFolder.UnavailableException) {
-            return told; // Its message already has a remedy.
+            return describe; // Its message already has a remedy.
         }
-        String known = told.toLowerCase(Locale.ROOT);
+        String known = describe.toLowerCase(Locale.ROOT);
         if (known.contains("no space left") || known.contains("not enough space") || known.contains("quota")) {
-            return told + ". Free some space there";
+            return describe + ". Free some space there";
         }
         if (known.contains("input/output error")) {
-            return told + ". The device is failing: check the system log before you use it again";
+            return describe + ". The device is failing: check the system log before you use it again";
         }
         if (known.contains("read-only")) {
-            return told + ". Remount the file system for writing; many go read-only after an error of the device";
+            return describe + ". Remount the file system for writing; many go read-only after an error of the device";
         }
         if (failure instanceof AccessDeniedException || known.contains("permission denied")) {
-            return told + ". Permission denied: give the user of this process read and write access to it";
+            return describe + ". Permission denied: give the user of this process read and write access to it";
         }
         if (failure instanceof NoSuchFileException) {
-            return told + ". A file or folder has been deleted, or the file system is gone: restore it, or give the"
+            return describe + ". A file or folder has been deleted, or the file system is gone: restore it, or give the"
                     + " store another folder";
         }
-        return told;
+        return describe;
     }
 
     /**
@@ -41,7 +41,7 @@ final class Advice {
      * read-only root.
      */
     static String onFolder(Throwable failure) {
-        String known = told(failure).toLowerCase(Locale.ROOT);
+        String known = describe(failure).toLowerCase(Locale.ROOT);
         boolean isClosed = known.contains("read-only")
                 || failure instanceof AccessDeniedException
                 || known.contains("permission denied");
@@ -52,7 +52,7 @@ final class Advice {
                         : "");
     }
 
-    private static String told(Throwable failure) {
+    private static String describe(Throwable failure) {
         String message = failure.getMessage();
         if (failure instanceof FileSystemException && !(message == null)) {
             return failure.getClass().getSimpleName() + ": " + message;

@@ -82,7 +82,7 @@ public final class BackupFileReader implements AutoCloseable {
     /** Reads the last record. The buffer is valid until the next read. */
     public ByteBuffer last() throws IOException {
         long bytes = size - header.extent();
-        if (header.extent() < FileHeader.BYTES || bytes < 2 * Frame.HEADER || bytes > Contents.MOST_BYTES) {
+        if (header.extent() < FileHeader.BYTES || bytes < 2 * Frame.HEADER || bytes > Contents.MAX_BYTES) {
             throw damaged(header.extent(), "its last record is not where its header says");
         }
         return read(header.extent(), (int) bytes - Frame.HEADER);

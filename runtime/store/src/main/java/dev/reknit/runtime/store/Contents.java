@@ -11,7 +11,7 @@ final class Contents {
     /** The size of the prefix of a compressed record, which holds its original length. */
     static final int LENGTH = Integer.BYTES;
 
-    static final int MOST_BYTES = 1 << 26;
+    static final int MAX_BYTES = 1 << 26;
 
     private final FileHeader header;
     private final StoreEncryption secrets;
@@ -70,11 +70,11 @@ final class Contents {
 
     private ByteBuffer expand(ByteBuffer data, int form) throws DataFormatException {
         int length = data.remaining() < LENGTH ? -1 : data.getInt();
-        if (length < 0 || length > MOST_BYTES) {
+        if (length < 0 || length > MAX_BYTES) {
             throw new DataFormatException("its length is not valid");
         }
         if (expanded.length < length) {
-            expanded = new byte[Math.max(length, Math.min(MOST_BYTES, 2 * expanded.length))];
+            expanded = new byte[Math.max(length, Math.min(MAX_BYTES, 2 * expanded.length))];
         }
         if ((form & Frame.ZSTANDARD) != 0) {
             Zstandard.expand(data, expanded, length);

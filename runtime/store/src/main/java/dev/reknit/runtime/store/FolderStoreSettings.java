@@ -23,7 +23,7 @@ public record FolderStoreSettings(LogSettings log, @Nullable KeyProvider keys, b
     /** The properties under {@code reknit.store.<name>.} that {@link #of} reads. */
     public static final Set<String> WORDS = Set.of(ENCRYPTION, COMPRESSION, SEGMENT, DELAY);
 
-    private static final int LEAST_SEGMENT = 64 << 10;
+    private static final int MIN_SEGMENT = 64 << 10;
 
     /**
      * Reads the settings from a store's configuration.
@@ -36,8 +36,7 @@ public record FolderStoreSettings(LogSettings log, @Nullable KeyProvider keys, b
 
     private static LogSettings log(StoreSettings settings) {
         LogSettings defaults = LogSettings.DEFAULTS;
-        int segment =
-                settings.number(SEGMENT, LEAST_SEGMENT, LogSettings.LARGEST_SEGMENT, defaults.segmentBytes()) & -8;
+        int segment = settings.number(SEGMENT, MIN_SEGMENT, LogSettings.LARGEST_SEGMENT, defaults.segmentBytes()) & -8;
         try {
             return defaults.withSegmentBytes(segment).withGroupDelay(settings.duration(DELAY, defaults.groupDelay()));
         } catch (IllegalArgumentException outOfRange) {

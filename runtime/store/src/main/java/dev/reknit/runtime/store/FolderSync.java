@@ -36,15 +36,15 @@ final class FolderSync {
     }
 
     private static boolean isUnsupported(IOException failure) {
-        String told = String.valueOf(failure.getMessage());
-        String known = told.toLowerCase(Locale.ROOT);
+        String message = String.valueOf(failure.getMessage());
+        String known = message.toLowerCase(Locale.ROOT);
         return known.contains("invalid argument")
                 || known.contains("not supported")
                 || known.contains("not implemented")
-                || told.equals(localWords());
+                || message.equals(localMessage());
     }
 
-    private static String localWords() {
+    private static String localMessage() {
         try (FileChannel channel = FileChannel.open(UNFORCEABLE, StandardOpenOption.WRITE)) {
             channel.force(true);
             return "";

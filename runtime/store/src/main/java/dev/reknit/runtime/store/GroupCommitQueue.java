@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupCommitQueue {
     private static final long NEVER = Long.MAX_VALUE;
 
-    private static final long MOST_PATIENCE_NANOS = 200_000;
+    private static final long MAX_PATIENCE_NANOS = 200_000;
 
     /**
      * How often to spin for the lock before parking. It is usually held for under 100 ns, and parking takes
@@ -27,7 +27,7 @@ final class GroupCommitQueue {
     private static final int TRIES = 100;
 
     /** How often the writer polls for work before it parks. That takes about as long as waking it would: 30 µs. */
-    private static final int LOOKS = Runtime.getRuntime().availableProcessors() == 1 ? 0 : 1_000;
+    private static final int SPINS = Runtime.getRuntime().availableProcessors() == 1 ? 0 : 1_000;
 
     private static final int OVERFLOW_BYTES = 32 << 20;
 
@@ -68,7 +68,7 @@ final class GroupCommitQueue {
     private int expected = 1;
 
     /** The maximum wait for the expected threads, which is short compared with an fsync. */
-    private long patienceNanos;
+    private long maxWaitNanos;
 
     private boolean closed;
 
@@ -125,7 +125,7 @@ final class GroupCommitQueue {
 
     private long delayOfAwaited(long delayNanos) {
         awaited++;
-        return awaited >= expected ? 0 : Math.max(delayNanos, patienceNanos);
+        return awaited >= expected ? 0 : Math.max(delayNanos, maxWaitNanos);
     }
 
     private void lock() {
@@ -206,7 +206,7 @@ final class GroupCommitQueue {
      */
     @Nullable
     Batch take() {
-        for (int i = 0; i < LOOKS && !urgent; i++) {
+        for (int i = 0; i < SPINS && !urgent; i++) {
             Thread.onSpinWait();
         }
         lock.lock();
@@ -259,7 +259,7 @@ final class GroupCommitQueue {
     void written(long nanos) {
         lock.lock();
         try {
-            patienceNanos = Math.min(nanos / 2, MOST_PATIENCE_NANOS);
+            maxWaitNanos = Math.min(nanos / 2, MAX_PATIENCE_NANOS);
             expected = Math.max(1, awaitedBefore + awaited);
         } finally {
             lock.unlock();

@@ -13,9 +13,9 @@ import java.time.Duration;
  * @param asyncDelay how long a record of {@link Durability#ASYNC} waits to be fsynced, 0 s to 1 min
  */
 public record LogSettings(int segmentBytes, int batchBytes, Duration groupDelay, Duration asyncDelay) {
-    private static final int LEAST_SEGMENT = 512;
+    private static final int MIN_SEGMENT = 512;
     static final int LARGEST_SEGMENT = 1 << 28;
-    private static final int LEAST_BATCH = 64;
+    private static final int MIN_BATCH = 64;
     private static final Duration LONGEST_DELAY = Duration.ofMinutes(1);
 
     /** Segments of 16 MiB, batches of 8 MiB, 1 ms and 10 ms. */
@@ -28,13 +28,13 @@ public record LogSettings(int segmentBytes, int batchBytes, Duration groupDelay,
      * @throws IllegalArgumentException naming the value found and the values allowed
      */
     public LogSettings {
-        if (segmentBytes < LEAST_SEGMENT || segmentBytes > LARGEST_SEGMENT || segmentBytes % 8 != 0) {
+        if (segmentBytes < MIN_SEGMENT || segmentBytes > LARGEST_SEGMENT || segmentBytes % 8 != 0) {
             throw new IllegalArgumentException("segmentBytes = " + segmentBytes + "; allowed: a multiple of 8 from "
-                    + LEAST_SEGMENT + " to " + LARGEST_SEGMENT);
+                    + MIN_SEGMENT + " to " + LARGEST_SEGMENT);
         }
-        if (batchBytes < LEAST_BATCH || batchBytes > LARGEST_SEGMENT) {
+        if (batchBytes < MIN_BATCH || batchBytes > LARGEST_SEGMENT) {
             throw new IllegalArgumentException(
-                    "batchBytes = " + batchBytes + "; allowed: " + LEAST_BATCH + " to " + LARGEST_SEGMENT);
+                    "batchBytes = " + batchBytes + "; allowed: " + MIN_BATCH + " to " + LARGEST_SEGMENT);
         }
         check("groupDelay", groupDelay);
         check("asyncDelay", asyncDelay);

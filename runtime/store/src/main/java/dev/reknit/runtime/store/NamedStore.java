@@ -17,7 +17,7 @@ final class NamedStore extends ForwardingStore {
     private final OnFailure onFailure;
     private final Environment environment;
     private final FencingTokens tokens;
-    private final AtomicBoolean told = new AtomicBoolean();
+    private final AtomicBoolean reported = new AtomicBoolean();
 
     /** The number of records dropped since the store failed, if objects continue in memory. */
     private final AtomicLong unsaved = new AtomicLong();
@@ -62,7 +62,7 @@ final class NamedStore extends ForwardingStore {
     /** Reports a failure once, and rethrows it unless objects continue in memory. */
     private void ended(StoreFailedException failure) {
         boolean inMemory = onFailure == OnFailure.MEMORY;
-        if (!store.isStandby() && !told.getAndSet(true)) {
+        if (!store.isStandby() && !reported.getAndSet(true)) {
             environment.publish(new StoreEvent.Ended(name, store.toString(), inMemory, failure));
         }
         if (!inMemory) {

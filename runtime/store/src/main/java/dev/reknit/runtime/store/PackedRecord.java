@@ -14,7 +14,7 @@ import java.util.zip.Deflater;
  */
 public final class PackedRecord {
     /** Shorter records are not compressed. */
-    private static final int LEAST_BYTES = 64;
+    private static final int MIN_BYTES = 64;
 
     /** Long records are first sampled in chunks of this size, since incompressible data is the slowest to compress. */
     private static final int SAMPLE = 8 << 10;
@@ -33,7 +33,7 @@ public final class PackedRecord {
 
     /** Compresses data with Deflate. The caller must not change the array afterwards. */
     public static PackedRecord of(byte[] data) {
-        if (data.length < LEAST_BYTES || !isWorthIt(data)) {
+        if (data.length < MIN_BYTES || !isWorthIt(data)) {
             return new PackedRecord(0, ByteBuffer.wrap(data));
         }
         byte[] packed = new byte[data.length - 1];
@@ -47,7 +47,7 @@ public final class PackedRecord {
 
     /** Compresses data with Zstandard if its library is available. Readers then need that library, too. */
     public static PackedRecord fastest(byte[] data) {
-        if (data.length < LEAST_BYTES || !Zstandard.isThere()) {
+        if (data.length < MIN_BYTES || !Zstandard.isThere()) {
             return of(data);
         }
         byte[] packed = Zstandard.compress(data, Contents.LENGTH);

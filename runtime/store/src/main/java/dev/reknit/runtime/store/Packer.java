@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Compresses records if that makes them smaller, favouring speed over ratio. Not thread-safe. */
 final class Packer implements AutoCloseable {
     /** Shorter records are not compressed. */
-    private static final int LEAST_BYTES = 64;
+    private static final int MIN_BYTES = 64;
 
     private final Deflater deflater = new Deflater(Deflater.BEST_SPEED);
     private ByteBuffer plain = ByteBuffer.allocate(8 << 10);
@@ -21,9 +21,9 @@ final class Packer implements AutoCloseable {
                 data.writeTo(plain.clear());
                 return plain.flip();
             } catch (BufferOverflowException e) {
-                if (plain.capacity() > Contents.MOST_BYTES) {
+                if (plain.capacity() > Contents.MAX_BYTES) {
                     throw new IllegalArgumentException(
-                            "A record of more than " + Contents.MOST_BYTES
+                            "A record of more than " + Contents.MAX_BYTES
                                     + " bytes does not fit in a snapshot; divide it.",
                             e);
                 }
@@ -36,7 +36,7 @@ final class Packer implements AutoCloseable {
     @Nullable
     ByteBuffer packed(ByteBuffer data) {
         int length = data.remaining();
-        if (length < LEAST_BYTES) {
+        if (length < MIN_BYTES) {
             return null;
         }
         if (packed.capacity() < length) {

@@ -40,8 +40,8 @@ final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
         cipher = form.secrets().cipher(header);
         packer = form.compression() ? new Packer() : null;
         int salt = Frame.salt(header.id());
-        filling = new Batch(salt, cipher != null, Contents.MOST_BYTES, BLOCK * 2, SpareBuffers.take());
-        other = new Batch(salt, cipher != null, Contents.MOST_BYTES, BLOCK * 2, SpareBuffers.take());
+        filling = new Batch(salt, cipher != null, Contents.MAX_BYTES, BLOCK * 2, SpareBuffers.take());
+        other = new Batch(salt, cipher != null, Contents.MAX_BYTES, BLOCK * 2, SpareBuffers.take());
         filling.begin(1);
     }
 

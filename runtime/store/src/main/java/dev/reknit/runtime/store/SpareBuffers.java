@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * each snapshot would otherwise leave up to 4 MiB behind. Thread-safe.
  */
 final class SpareBuffers {
-    private static final int MOST_BYTES = 2 << 20;
+    private static final int MAX_BYTES = 2 << 20;
     private static final Queue<ByteBuffer> SPARE = new ArrayBlockingQueue<>(2);
 
     private SpareBuffers() {}
@@ -22,6 +22,6 @@ final class SpareBuffers {
 
     /** Offers a buffer that is no longer used. */
     static void give(ByteBuffer buffer) {
-        boolean unused = buffer.capacity() <= MOST_BYTES && SPARE.offer(buffer);
+        boolean unused = buffer.capacity() <= MAX_BYTES && SPARE.offer(buffer);
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Waiters {
     /** How often a thread that was woken early spins before it parks again: about 10 µs. */
-    private static final int LOOKS = Runtime.getRuntime().availableProcessors() == 1 ? 0 : 300;
+    private static final int SPINS = Runtime.getRuntime().availableProcessors() == 1 ? 0 : 300;
 
     private final AtomicReference<@Nullable Waiter> newest = new AtomicReference<>();
     private final BooleanSupplier outage;
@@ -54,7 +54,7 @@ final class Waiters {
             while (safe < sequence && !ended && !outage.getAsBoolean()) {
                 LockSupport.park(this);
                 interrupted |= Thread.interrupted();
-                for (int i = 0; i < LOOKS && safe < sequence && soon >= sequence; i++) {
+                for (int i = 0; i < SPINS && safe < sequence && soon >= sequence; i++) {
                     Thread.onSpinWait();
                 }
             }
@@ -77,7 +77,7 @@ final class Waiters {
      */
     void soonUpTo(long sequence) {
         Waiter waiter = newest.get();
-        if (LOOKS > 0 && waiter != null && waiter.older == null && waiter.sequence <= sequence) {
+        if (SPINS > 0 && waiter != null && waiter.older == null && waiter.sequence <= sequence) {
             soon = sequence;
             LockSupport.unpark(waiter.thread);
         }

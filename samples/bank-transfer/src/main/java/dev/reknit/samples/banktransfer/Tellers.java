@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Threads that make random transfers until the process ends, and print the count of acknowledged transfers. */
 final class Tellers implements Runnable {
     static final String BEGIN = "sum, transfers, and accounts that the ledger has otherwise: ";
-    private static final int MOST_CENTS = 30_000;
+    private static final int MAX_CENTS = 30_000;
 
     private final @Nullable Ledger ledger;
     private final Bank bank;
@@ -46,7 +46,7 @@ final class Tellers implements Runnable {
             int from = random.nextInt(Bank.ACCOUNTS);
             int to = (from + 1 + random.nextInt(Bank.ACCOUNTS - 1)) % Bank.ACCOUNTS;
             try {
-                Bank.transfer(ledger, bank.account(from), bank.account(to), random.nextInt(MOST_CENTS));
+                Bank.transfer(ledger, bank.account(from), bank.account(to), random.nextInt(MAX_CENTS));
                 out.println(acknowledged.incrementAndGet());
             } catch (SQLException | StoreException databaseIsDown) {
                 // Nothing was moved.

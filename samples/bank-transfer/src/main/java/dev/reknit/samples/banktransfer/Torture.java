@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Torture {
     private static final int THREADS = 8;
-    private static final int MOST_TRANSFERS = 1_000;
-    private static final int MOST_WITH_LEDGER = 100;
+    private static final int MAX_TRANSFERS = 1_000;
+    private static final int MAX_WITH_LEDGER = 100;
 
     private final Path folder;
     private final @Nullable PostgresServer ledger;
@@ -46,7 +46,7 @@ final class Torture {
                 if (!isRight(from.readLine())) {
                     return false;
                 }
-                int most = round > rounds ? 0 : 1 + random.nextInt(ledger == null ? MOST_TRANSFERS : MOST_WITH_LEDGER);
+                int most = round > rounds ? 0 : 1 + random.nextInt(ledger == null ? MAX_TRANSFERS : MAX_WITH_LEDGER);
                 for (int i = 0; i < most; i++) {
                     if (ledger != null && i == most / 2) {
                         ledger.kill();

@@ -17,7 +17,7 @@ import java.util.concurrent.Executors;
 public final class Member {
     static final String FILES = "/files/";
     static final String LEADER = "/leader";
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     private final SharedFiles files = new SharedFiles();
 
@@ -47,7 +47,7 @@ public final class Member {
         String name = exchange.getRequestURI().getPath().substring(FILES.length());
         try {
             return switch (exchange.getRequestMethod()) {
-                case "PUT" -> put(name, exchange.getRequestBody().readNBytes(MOST_BYTES + 1));
+                case "PUT" -> put(name, exchange.getRequestBody().readNBytes(MAX_BYTES + 1));
                 case "GET" -> get(name);
                 case "DELETE" -> new Reply(files.delete(name) ? 204 : 404, "");
                 default -> new Reply(405, "allowed: GET, PUT, DELETE");
@@ -60,8 +60,8 @@ public final class Member {
     }
 
     private Reply put(String name, byte[] content) {
-        if (content.length > MOST_BYTES) {
-            return new Reply(413, "allowed: up to " + MOST_BYTES + " bytes");
+        if (content.length > MAX_BYTES) {
+            return new Reply(413, "allowed: up to " + MAX_BYTES + " bytes");
         }
         files.put(name, content);
         return new Reply(201, "");

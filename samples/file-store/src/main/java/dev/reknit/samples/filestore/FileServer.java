@@ -24,7 +24,7 @@ import java.util.concurrent.Executors;
 final class FileServer implements AutoCloseable {
     private static final String FILES = "/files/";
     private static final int THREADS = 8;
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     private final FileStore store;
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
@@ -85,9 +85,9 @@ final class FileServer implements AutoCloseable {
     }
 
     private void put(HttpExchange exchange, String name) throws IOException {
-        byte[] content = exchange.getRequestBody().readNBytes(MOST_BYTES + 1);
-        if (content.length > MOST_BYTES) {
-            answer(exchange, 413, "allowed: up to " + MOST_BYTES + " bytes");
+        byte[] content = exchange.getRequestBody().readNBytes(MAX_BYTES + 1);
+        if (content.length > MAX_BYTES) {
+            answer(exchange, 413, "allowed: up to " + MAX_BYTES + " bytes");
         } else {
             answer(exchange, 201, Long.toString(store.put(name, content)));
         }

@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
         })
 public final class MirrorSync implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofMillis(600);
-    private static final int MOST_MIRRORS = 9;
+    private static final int MAX_MIRRORS = 9;
 
     @Spec
     private CommandSpec spec;
@@ -122,9 +122,9 @@ public final class MirrorSync implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--source: " + source + " is not a folder; name one that has files");
         }
-        if (mirrors < 2 || mirrors > MOST_MIRRORS) {
+        if (mirrors < 2 || mirrors > MAX_MIRRORS) {
             throw new ParameterException(
-                    spec.commandLine(), "--mirrors: " + mirrors + " is not from 2 to " + MOST_MIRRORS);
+                    spec.commandLine(), "--mirrors: " + mirrors + " is not from 2 to " + MAX_MIRRORS);
         }
         Files.createDirectories(target);
         try (Stream<Path> contents = Files.list(target)) {

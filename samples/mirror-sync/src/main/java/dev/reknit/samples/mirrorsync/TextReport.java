@@ -8,7 +8,7 @@ final class TextReport {
     private static final String ROW = "  %-24s";
     private static final String CELL = "%12s";
 
-    private static final int MOST_PROBLEMS = 10;
+    private static final int MAX_PROBLEMS = 10;
 
     private final StringBuilder text = new StringBuilder();
 
@@ -93,9 +93,9 @@ final class TextReport {
             line("Every byte verified: the copy is the source.");
         } else {
             line("WRONG:");
-            run.problems().stream().limit(MOST_PROBLEMS).forEach(each -> line("  " + each));
-            if (run.problems().size() > MOST_PROBLEMS) {
-                line("  and " + (run.problems().size() - MOST_PROBLEMS) + " more");
+            run.problems().stream().limit(MAX_PROBLEMS).forEach(each -> line("  " + each));
+            if (run.problems().size() > MAX_PROBLEMS) {
+                line("  and " + (run.problems().size() - MAX_PROBLEMS) + " more");
             }
         }
     }

@@ -73,7 +73,7 @@ final class Universe extends ClassLoader {
         }
 
         @Override
-        public boolean isOwn(String name, String heir) {
+        public boolean isOwn(String name, String subclass) {
             return true;
         }
 

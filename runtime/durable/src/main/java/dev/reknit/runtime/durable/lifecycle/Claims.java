@@ -18,11 +18,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which live object has which identity in a store. Two would each save what the other does not know, so a second one is refused, and never the first
- * fenced: that may be the one that all threads use. Whether somebody still uses it, only the garbage collector can tell.
+ * Which live object has which identity in a store. Two would each save what the other does not know, so a second one is
+ * refused, and never the first fenced: that may be the one that all threads use. Whether somebody still uses it, only
+ * the garbage collector can tell.
  *
- * <p>What is known of an object refers to much of its state, so here it is referred to weakly: the object itself keeps it. While a changed object has to be
- * saved, its {@link Checkpointer} keeps both. Safe for use by several threads.
+ * <p>What is known of an object refers to much of its state, so here it is referred to weakly: the object itself keeps
+ * it. While a changed object has to be saved, its {@link Checkpointer} keeps both. Safe for use by several threads.
  */
 public final class Claims {
 
@@ -54,7 +55,7 @@ public final class Claims {
      */
     public @Nullable Identity claim(DurableObject durable) {
         Identity holder = take(durable);
-        if (holder != null && Activation.of(holder) == null && isLetGo(holder)) {
+        if (holder != null && Activation.of(holder) == null && isReleased(holder)) {
             holder = take(durable);
         }
         CompletableFuture<@Nullable Void> deletion = deleted.get(durable.identity());
@@ -105,8 +106,11 @@ public final class Claims {
         return there == mine ? null : own;
     }
 
-    /** Whether nobody refers to an object any more. What it has unsaved is saved before, since for that it is held. This thread must not refer to it meanwhile. */
-    private boolean isLetGo(Identity identity) {
+    /**
+     * Whether nobody refers to an object any more. What it has unsaved is saved before, since for that it is held. This
+     * thread must not refer to it meanwhile.
+     */
+    private boolean isReleased(Identity identity) {
         return isSaved(identity) && Collector.hasTaken(() -> isGone(durables.get(identity)));
     }
 
@@ -173,7 +177,10 @@ public final class Claims {
         return null;
     }
 
-    /** Lets identities be claimed again, by objects that have nothing of those before. An object that could not be closed keeps its own. */
+    /**
+     * Lets identities be claimed again, by objects that have nothing of those before. An object that could not be
+     * closed keeps its own.
+     */
     synchronized void free(Collection<Identity> identities) {
         Set<CompletableFuture<@Nullable Void>> free = new HashSet<>();
         for (Identity each : identities) {

@@ -18,14 +18,15 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the totals of {@link Lifetimes} in the log of a store, so that they outlast the process. Subjects with new failures or repairs
- * are written within a minute; all are written each hour, at the end, and before the log is cut off behind them. Safe for use by several threads.
+ * Keeps the totals of {@link Lifetimes} in the log of a store, so that they outlast the process. Subjects with new
+ * failures or repairs are written within a minute; all are written each hour, at the end, and before the log is cut off
+ * behind them. Safe for use by several threads.
  */
 final class LoggedLifetimes implements RecordReader {
     private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
     private static final long HOUR = TimeUnit.HOURS.toNanos(1);
     private static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final int MOST_SUBJECTS = 1_000;
+    private static final int MAX_SUBJECTS = 1_000;
 
     /** Where other records have the number of their object. */
     private static final long NO_OBJECT = -1;
@@ -59,7 +60,9 @@ final class LoggedLifetimes implements RecordReader {
         }
     }
 
-    /** Writes from now on. Only the program's own environment has a timer for it: a test would find that left behind. */
+    /**
+     * Writes from now on. Only the program's own environment has a timer for it: a test would find that left behind.
+     */
     void begin() {
         keeps = true;
         if (environment == Environment.system()) {
@@ -90,7 +93,7 @@ final class LoggedLifetimes implements RecordReader {
         }
         List<Lifetimes> totals = history.totals(); // Without the lock: pools ask the program for their instances.
         synchronized (this) {
-            List<Lifetimes> kept = totals.subList(0, Math.min(totals.size(), MOST_SUBJECTS));
+            List<Lifetimes> kept = totals.subList(0, Math.min(totals.size(), MAX_SUBJECTS));
             totals.subList(kept.size(), totals.size()).forEach(each -> written.remove(each.subject()));
             try {
                 kept.stream().filter(each -> isDue(each, moreNanos)).forEach(this::append);

@@ -12,9 +12,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One of the objects behind a front, and the ways in which it gets the state while it is a standby. For whoever has the lock of its place. */
+/**
+ * One of the objects behind a front, and the ways in which it gets the state while it is a standby. For whoever has the
+ * lock of its place.
+ */
 public final class Replica {
-    private static final int MOST_READINGS = 3;
+    private static final int MAX_READINGS = 3;
 
     private final int number;
     private final Object self;
@@ -23,7 +26,10 @@ public final class Replica {
     /** Whether it has made all calls since it got the state. For whoever has the lock of the front. */
     private boolean inLine;
 
-    /** Whether all of its state was gone through since it was filled. What calls add to it is watched from the beginning. */
+    /**
+     * Whether all of its state was gone through since it was filled. What calls add to it is watched from the
+     * beginning.
+     */
     private boolean watched;
 
     /** How far it has got with what the store has; null if its state is not from there. */
@@ -127,7 +133,7 @@ public final class Replica {
                         .entries();
             } catch (RuntimeException failure) {
                 recovery = null;
-                if (reading == MOST_READINGS || (failure instanceof ReplayException && failure.getCause() != null)) {
+                if (reading == MAX_READINGS || (failure instanceof ReplayException && failure.getCause() != null)) {
                     throw failure;
                 }
             }

@@ -34,11 +34,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Takes an object and its partners back while they are alive. Run by the thread that writes checkpoints, so that no file comes or goes meanwhile.
- * Who the partners are is certain only while all of them are locked: so it locks those that it knows of, looks, and begins again if there are more.
+ * Takes an object and its partners back while they are alive. Run by the thread that writes checkpoints, so that no
+ * file comes or goes meanwhile. Who the partners are is certain only while all of them are locked: so it locks those
+ * that it knows of, looks, and begins again if there are more.
  */
 public final class LiveRestore {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long LOOK_MILLIS = 50;
 
     private final DurableObject first;
@@ -86,7 +87,7 @@ public final class LiveRestore {
     private List<DurableObject> lock() {
         List<DurableObject> order =
                 new ArrayList<>(known.values().stream().map(Alive::durable).toList());
-        for (long begun = System.nanoTime(); System.nanoTime() - begun < PATIENCE_NANOS; ) {
+        for (long begun = System.nanoTime(); System.nanoTime() - begun < TIMEOUT_NANOS; ) {
             int taken = 0;
             while (taken < order.size() && tryLock(order.get(taken), taken == 0 ? LOOK_MILLIS : 0)) {
                 taken++;
@@ -99,7 +100,7 @@ public final class LiveRestore {
         }
         throw Timeline.refused(
                 first,
-                "calls have kept " + order.get(0) + " busy for " + Nanos.text(PATIENCE_NANOS)
+                "calls have kept " + order.get(0) + " busy for " + Nanos.text(TIMEOUT_NANOS)
                         + ". Try again when they have finished");
     }
 

@@ -41,11 +41,11 @@ final class ArrayDequeUndo {
             Object element = Objects.requireNonNull(log.takeReference());
             ArrayDeque<Object> deque = (ArrayDeque<Object>) Objects.requireNonNull(log.takeReference());
             if (deque.size() < size) {
-                putBack(deque, element, index);
+                restoreEntry(deque, element, index);
             }
         }
 
-        private static void putBack(ArrayDeque<Object> deque, Object element, int index) {
+        private static void restoreEntry(ArrayDeque<Object> deque, Object element, int index) {
             int behind = deque.size() - index;
             if (index < behind) {
                 Object[] before = new Object[index];

@@ -57,7 +57,7 @@ final class ArrayListUndo {
             int from = (int) log.takeNumber();
             @Nullable Object[] before = (@Nullable Object[]) Objects.requireNonNull(log.takeReference());
             ((TrackedArrayList<@Nullable Object>) Objects.requireNonNull(log.takeReference()))
-                    .putBack(from, before, size);
+                    .restoreEntry(from, before, size);
         }
 
         @Override

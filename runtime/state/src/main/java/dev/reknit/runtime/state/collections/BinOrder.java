@@ -11,17 +11,17 @@ public final class BinOrder {
     /** The largest table for which that is worth the cost. */
     static final int LONGEST_TABLE = 128;
 
-    static final int MOST_ENTRIES = (int) (LONGEST_TABLE * TableLength.LOAD);
+    static final int MAX_ENTRIES = (int) (LONGEST_TABLE * TableLength.LOAD);
 
     private BinOrder() {}
 
     /** Returns whether a collection is such a table, and has had an insertion since the last call of this method. */
     public static boolean takeChanged(Object collection) {
         if (collection instanceof TrackedHashMap<?, ?> map) {
-            return map.size() <= MOST_ENTRIES && map.table().takeAdded();
+            return map.size() <= MAX_ENTRIES && map.table().takeAdded();
         }
         return collection instanceof TrackedHashSet<?> set
-                && set.size() <= MOST_ENTRIES
+                && set.size() <= MAX_ENTRIES
                 && set.table().takeAdded();
     }
 }

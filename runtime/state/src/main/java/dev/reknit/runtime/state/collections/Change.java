@@ -17,7 +17,7 @@ abstract class Change {
     boolean done;
 
     /** Undoes the change, except where another thread has overwritten it since. */
-    abstract void takeBack();
+    abstract void rollBack();
 
     /** Logs a change that is about to be made to a collection. */
     static <C extends Change> C logged(TrackedCollection collection, C change, UndoLog log) {
@@ -39,7 +39,7 @@ abstract class Change {
             Change change = (Change) Objects.requireNonNull(log.takeReference());
             if (change.done) {
                 change.done = false;
-                change.takeBack();
+                change.rollBack();
             }
         }
 

@@ -42,11 +42,11 @@ final class ConcurrentUndo extends Undo {
 
     @Override
     protected void undo(UndoLog log) {
-        takeBack((TrackedConcurrentHashMap<?, ?>) Objects.requireNonNull(log.takeReference()), log);
+        rollBack((TrackedConcurrentHashMap<?, ?>) Objects.requireNonNull(log.takeReference()), log);
     }
 
     @SuppressWarnings("unchecked") // The entries came from this map.
-    private static <K, V> void takeBack(TrackedConcurrentHashMap<K, V> map, UndoLog log) {
+    private static <K, V> void rollBack(TrackedConcurrentHashMap<K, V> map, UndoLog log) {
         K key = (K) Objects.requireNonNull(log.takeReference());
         V after = (V) log.takeReference();
         V before = (V) log.takeReference();

@@ -77,7 +77,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     final boolean hasSteadyOrder() {
         if (!steady && count() > 1) {
             steady = !sizedByVersion
-                    && count() <= BinOrder.MOST_ENTRIES
+                    && count() <= BinOrder.MAX_ENTRIES
                     && IterationOrder.isSteady(Arrays.asList(keys()), Math.abs(tableLength()));
             return steady;
         }
@@ -88,7 +88,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     @Override
     final void takeOut(@Nullable Object key) {
         remove(key);
-        if (grown && count() <= BinOrder.MOST_ENTRIES && (count() == 0 || TableLength.hasRoom(table / 2, count()))) {
+        if (grown && count() <= BinOrder.MAX_ENTRIES && (count() == 0 || TableLength.hasRoom(table / 2, count()))) {
             grown = false;
             Keeper.reordered(owner());
         }
@@ -96,11 +96,11 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
 
     /** Restores an entry in a rollback. A removed entry returns at the end of its bin, which may change the order. */
     @Override
-    final void putBack(@Nullable K key, @Nullable V value) {
+    final void restoreEntry(@Nullable K key, @Nullable V value) {
         int before = count();
         put(key, value);
         steady = false;
-        if (count() > before && before > 0 && before < BinOrder.MOST_ENTRIES) {
+        if (count() > before && before > 0 && before < BinOrder.MAX_ENTRIES) {
             anyAdded = true;
             Keeper.reordered(owner());
         }
@@ -115,19 +115,19 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     }
 
     /**
-     * Like {@link #told}, after an operation that may have added an entry. A resize moves all entries, and a concurrent
-     * checkpoint may miss any of them, so the whole table is reported then.
+     * Like {@link #reportWrite}, after an operation that may have added an entry. A resize moves all entries, and a
+     * concurrent checkpoint may miss any of them, so the whole table is reported then.
      *
      * @param before the size before the operation
      */
-    final void toldAdded(@Nullable Object key, int before, int now, @Nullable UndoLog log) {
+    final void reportAdded(@Nullable Object key, int before, int now, @Nullable UndoLog log) {
         if (now > before) {
             added(now);
         }
         if (mayHaveGrown(before, now)) {
-            allTold(log);
+            reportAll(log);
         } else {
-            told(key, log);
+            reportWrite(key, log);
         }
     }
 

@@ -35,11 +35,11 @@ final class KeySetUndo extends CollectionUndo {
 
     @Override
     protected void undo(UndoLog log) {
-        takeBack((TrackedConcurrentHashMap<?, ?>) Objects.requireNonNull(log.takeReference()), log);
+        rollBack((TrackedConcurrentHashMap<?, ?>) Objects.requireNonNull(log.takeReference()), log);
     }
 
     @SuppressWarnings("unchecked") // The entries came from this map.
-    private static <K, V> void takeBack(TrackedConcurrentHashMap<K, V> map, UndoLog log) {
+    private static <K, V> void rollBack(TrackedConcurrentHashMap<K, V> map, UndoLog log) {
         Object added = log.takeReference();
         Object[] entries = (Object[]) Objects.requireNonNull(log.takeReference());
         Set<Object> keys = new HashSet<>();

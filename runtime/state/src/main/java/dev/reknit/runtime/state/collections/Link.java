@@ -43,7 +43,7 @@ final class Link<K, V> implements Map.Entry<K, V>, TrackedCollection {
         chain.value(key, newValue);
         value = newValue;
         chain.valueChanged(this);
-        chain.told(key, log);
+        chain.reportWrite(key, log);
         return chain.out(old);
     }
 

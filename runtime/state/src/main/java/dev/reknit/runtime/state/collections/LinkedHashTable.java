@@ -116,7 +116,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         }
         link(link, successor);
         changes++;
-        told(key, log);
+        reportWrite(key, log);
     }
 
     /** Gives an entry another value. */
@@ -125,7 +125,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         UndoLog log = log(link);
         link.value = value;
         valueChanged(link);
-        told(link.key, log);
+        reportWrite(link.key, log);
     }
 
     /** Reports the new value of an entry, which may have been removed. */
@@ -140,14 +140,14 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
             unlink(link);
             link(link, successor);
             changes++;
-            told(link.key, log);
+            reportWrite(link.key, log);
         }
     }
 
     void remove(Link<K, V> link) {
         UndoLog log = log(link);
         drop(link);
-        told(link.key, log);
+        reportWrite(link.key, log);
     }
 
     /** Removes the entry for a key, and returns whether there was one. */
@@ -172,7 +172,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         head = null;
         tail = null;
         changedAnywhere();
-        allTold(log);
+        reportAll(log);
     }
 
     /** Logs an entry before it is changed. Returns the log, or null outside a scope. */

@@ -97,7 +97,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
         }
         node.item = item;
         splicedAtEnd(node.previous == end, node.next == end, 1, 1);
-        list.told(log);
+        list.reportWrite(log);
     }
 
     /** Inserts elements before a node, and returns whether there were any. */
@@ -116,7 +116,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
         UndoLog log = save(left, null, null, before);
         put(left, first, last, before, size + items.length);
         splicedAtEnd(left == end, before == end, 0, items.length);
-        list.told(log);
+        list.reportWrite(log);
         return true;
     }
 
@@ -128,14 +128,14 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
         node.previous = null;
         node.next = null;
         splicedAtEnd(left == end, right == end, 1, 0);
-        list.told(log);
+        list.reportWrite(log);
     }
 
     void clear() {
         UndoLog log = size > 0 ? save(end, first(), last(), end) : UndoLog.current();
         put(end, null, null, end, 0);
         changedAnywhere();
-        list.told(log);
+        list.reportWrite(log);
     }
 
     private @Nullable UndoLog save(Node<E> left, @Nullable Node<E> first, @Nullable Node<E> last, Node<E> right) {

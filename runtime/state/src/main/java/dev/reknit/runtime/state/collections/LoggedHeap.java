@@ -84,7 +84,7 @@ final class LoggedHeap<E> extends SpliceSource {
             size = index + 1;
             spliced(index, 0, 1);
         } finally {
-            told(); // A comparison may have thrown half-way.
+            reportWrite(); // A comparison may have thrown half-way.
         }
     }
 
@@ -100,7 +100,7 @@ final class LoggedHeap<E> extends SpliceSource {
                 down(0, moved);
             }
         } finally {
-            told();
+            reportWrite();
         }
     }
 
@@ -110,7 +110,7 @@ final class LoggedHeap<E> extends SpliceSource {
         try {
             return removed(index);
         } finally {
-            told();
+            reportWrite();
         }
     }
 
@@ -146,7 +146,7 @@ final class LoggedHeap<E> extends SpliceSource {
         Arrays.fill(array, 0, size, null);
         size = 0;
         changedAnywhere();
-        told();
+        reportWrite();
     }
 
     boolean removeIf(Predicate<? super E> filter) {
@@ -179,7 +179,7 @@ final class LoggedHeap<E> extends SpliceSource {
                 down(i, get(i));
             }
         } finally {
-            told();
+            reportWrite();
         }
         return true;
     }
@@ -250,7 +250,7 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     /** Notifies the keeper of a completed change outside a scope. */
-    private void told() {
+    private void reportWrite() {
         if (owner.reknit$mark() < 0 && UndoLog.current() == null) {
             Keeper.written(owner);
         }

@@ -75,14 +75,14 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
      * Notifies the map's keeper that a key's mapping has changed outside a scope. Must be called after the change,
      * since the notification may trigger a checkpoint.
      */
-    final void told(@Nullable Object key, @Nullable UndoLog log) {
+    final void reportWrite(@Nullable Object key, @Nullable UndoLog log) {
         if (log == null && owner().reknit$mark() < 0) {
             Keeper.written(owner(), key);
         }
     }
 
-    /** Like {@link #told}, for all keys. */
-    final void allTold(@Nullable UndoLog log) {
+    /** Like {@link #reportWrite}, for all keys. */
+    final void reportAll(@Nullable UndoLog log) {
         if (log == null && owner().reknit$mark() < 0) {
             Keeper.written(owner());
         }
@@ -162,7 +162,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         }
         boolean removed = view.remove(element);
         if (removed) {
-            told(key, log);
+            reportWrite(key, log);
         }
         return removed;
     }
@@ -174,7 +174,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             removing(key, log);
         }
         iterator.remove();
-        told(key, log);
+        reportWrite(key, log);
     }
 
     /** Sets the value of a JDK entry object. */
@@ -185,7 +185,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             setting(entry, log);
         }
         V old = entry.setValue(value);
-        told(entry.getKey(), log);
+        reportWrite(entry.getKey(), log);
         return out(old);
     }
 

@@ -21,7 +21,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
     }
 
     /** Restores an entry during a rollback. */
-    void putBack(@Nullable K key, @Nullable V value) {
+    void restoreEntry(@Nullable K key, @Nullable V value) {
         put(key, value);
     }
 

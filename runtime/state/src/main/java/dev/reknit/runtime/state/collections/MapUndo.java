@@ -88,7 +88,7 @@ abstract class MapUndo extends CollectionUndo {
         @Override
         <K, V> void undo(MapLog<K, V> map, UndoLog log) {
             K key = (K) log.takeReference();
-            map.putBack(key, (V) log.takeReference());
+            map.restoreEntry(key, (V) log.takeReference());
         }
     }
 

@@ -13,7 +13,7 @@ final class Offered extends Change {
     }
 
     @Override
-    void takeBack() {
+    void rollBack() {
         for (int i = added.length - 1; i >= 0; i--) {
             queue.removeLast(added[i]);
         }

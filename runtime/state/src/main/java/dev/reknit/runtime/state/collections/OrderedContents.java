@@ -96,14 +96,14 @@ abstract class OrderedContents<K> extends SpliceSource {
      * Notifies the collection's keeper that a key's mapping has changed outside a scope. Must be called after the
      * change, since the notification may trigger a checkpoint.
      */
-    final void told(@Nullable Object key, @Nullable UndoLog log) {
+    final void reportWrite(@Nullable Object key, @Nullable UndoLog log) {
         if (log == null && owner.reknit$mark() < 0) {
             Keeper.written(owner, key);
         }
     }
 
-    /** Like {@link #told}, for all keys. */
-    final void allTold(@Nullable UndoLog log) {
+    /** Like {@link #reportWrite}, for all keys. */
+    final void reportAll(@Nullable UndoLog log) {
         if (log == null && owner.reknit$mark() < 0) {
             Keeper.written(owner);
         }

@@ -31,7 +31,7 @@ final class PutAllSource<K extends @Nullable Object, V extends @Nullable Object>
     static <K extends @Nullable Object, V extends @Nullable Object> PutAllSource<K, V> logged(
             MapLog<K, V> map, Map<? extends K, ? extends V> from, @Nullable UndoLog log) {
         return log == null
-                ? new PutAllSource<>(map, from, null, key -> map.told(key, null))
+                ? new PutAllSource<>(map, from, null, key -> map.reportWrite(key, null))
                 : new PutAllSource<>(map, from, key -> map.saveValue(key, log), null);
     }
 

@@ -23,7 +23,7 @@ final class Removal extends Change {
     }
 
     @Override
-    void takeBack() {
+    void rollBack() {
         int from = removed.nextSetBit(0);
         int to = removed.length();
         List<@Nullable Object> kept = new ArrayList<>();
@@ -32,6 +32,6 @@ final class Removal extends Change {
                 kept.add(elements.get(i));
             }
         }
-        new Splice(list, from, elements.subList(from, to), kept).takeBack();
+        new Splice(list, from, elements.subList(from, to), kept).rollBack();
     }
 }

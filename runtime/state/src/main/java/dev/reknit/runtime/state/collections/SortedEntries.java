@@ -50,7 +50,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
         UndoLog log = UndoLog.current();
         contents.changing(key, log);
         boolean removed = view.remove(entry);
-        contents.told(key, log);
+        contents.reportWrite(key, log);
         return removed;
     }
 
@@ -90,7 +90,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
             UndoLog log = UndoLog.current();
             contents.changing(entry.getKey(), log);
             V old = entry.setValue(value);
-            contents.told(entry.getKey(), log);
+            contents.reportWrite(entry.getKey(), log);
             return contents.out(old);
         }
 
@@ -142,7 +142,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
             UndoLog log = UndoLog.current();
             contents.changing(key, log);
             entries.remove();
-            contents.told(key, log);
+            contents.reportWrite(key, log);
             last = null;
         }
     }

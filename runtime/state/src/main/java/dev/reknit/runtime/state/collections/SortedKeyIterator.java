@@ -37,7 +37,7 @@ final class SortedKeyIterator<E> implements Iterator<E> {
             contents.changing(last, log);
         }
         keys.remove();
-        contents.told(last, log);
+        contents.reportWrite(last, log);
         last = null;
         removable = false;
     }

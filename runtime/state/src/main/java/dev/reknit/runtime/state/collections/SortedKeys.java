@@ -71,7 +71,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         UndoLog log = UndoLog.current();
         contents.admit(element, log);
         changing(element, log);
-        return view.add(element) && told(element, log);
+        return view.add(element) && reportWrite(element, log);
     }
 
     /** Queries the view first, which may reject an element that is not comparable with the others. */
@@ -81,8 +81,8 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         }
     }
 
-    private boolean told(@Nullable Object element, @Nullable UndoLog log) {
-        contents.told(element, log);
+    private boolean reportWrite(@Nullable Object element, @Nullable UndoLog log) {
+        contents.reportWrite(element, log);
         return true;
     }
 
@@ -91,7 +91,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
     public boolean remove(Object element) {
         UndoLog log = UndoLog.current();
         changing((E) element, log);
-        return view.remove(element) && told(element, log);
+        return view.remove(element) && reportWrite(element, log);
     }
 
     @Override
@@ -108,7 +108,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         UndoLog log = UndoLog.current();
         contents.changing(next, log);
         E polled = first ? view.pollFirst() : view.pollLast();
-        contents.told(next, log);
+        contents.reportWrite(next, log);
         return contents.out(polled);
     }
 

@@ -39,7 +39,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         UndoLog log = UndoLog.current();
         putting(key, log);
         V old = view.put(key, value);
-        contents.told(key, log);
+        contents.reportWrite(key, log);
         return contents.out(old);
     }
 
@@ -49,7 +49,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         UndoLog log = UndoLog.current();
         putting(key, log);
         V present = view.putIfAbsent(key, value);
-        contents.told(key, log);
+        contents.reportWrite(key, log);
         return contents.out(present);
     }
 
@@ -59,7 +59,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         UndoLog log = UndoLog.current();
         changing((K) key, log);
         V removed = view.remove(key);
-        contents.told(key, log);
+        contents.reportWrite(key, log);
         return contents.out(removed);
     }
 
@@ -115,7 +115,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     }
 
     private @Nullable V held(K key, @Nullable V result, @Nullable UndoLog log) {
-        contents.told(key, log);
+        contents.reportWrite(key, log);
         contents.value(key, result);
         return contents.out(result);
     }
@@ -137,7 +137,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         UndoLog log = UndoLog.current();
         contents.changing(next.getKey(), log);
         Map.Entry<K, V> polled = first ? view.pollFirstEntry() : view.pollLastEntry();
-        contents.told(next.getKey(), log);
+        contents.reportWrite(next.getKey(), log);
         return contents.entryOut(polled);
     }
 

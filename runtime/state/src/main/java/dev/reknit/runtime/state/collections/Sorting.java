@@ -23,7 +23,7 @@ final class Sorting extends Change {
     }
 
     @Override
-    void takeBack() {
+    void rollBack() {
         @Nullable Object[] order = before;
         if (order == null) {
             return;

@@ -25,7 +25,7 @@ final class Splice extends Change {
     }
 
     @Override
-    void takeBack() {
+    void rollBack() {
         if (before.size() == after.size()) {
             replace();
             return;

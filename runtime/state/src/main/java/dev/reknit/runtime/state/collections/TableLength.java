@@ -20,7 +20,7 @@ public final class TableLength {
     static final int UNKNOWN = Integer.MIN_VALUE;
 
     private static final int USUAL = 16;
-    private static final int MOST = 1 << 30;
+    private static final int MAX_LENGTH = 1 << 30;
 
     /**
      * Whether the copy constructor allocates the smallest sufficient table, as it does since Java 19 and in later
@@ -46,7 +46,7 @@ public final class TableLength {
     }
 
     private static int powerFrom(int capacity) {
-        return capacity <= 1 ? 1 : capacity >= MOST ? MOST : Integer.highestOneBit(capacity - 1) << 1;
+        return capacity <= 1 ? 1 : capacity >= MAX_LENGTH ? MAX_LENGTH : Integer.highestOneBit(capacity - 1) << 1;
     }
 
     private static int made(int length) {
@@ -60,7 +60,7 @@ public final class TableLength {
     /** Returns the length after an insertion that brings the map to this size. */
     static int put(int length, int size) {
         int made = made(length);
-        while (size > most(made) && made < MOST) {
+        while (size > most(made) && made < MAX_LENGTH) {
             made <<= 1;
         }
         return made;
@@ -80,7 +80,7 @@ public final class TableLength {
             return first(length, others, ROUNDS_UP);
         }
         int longer = length;
-        while (others > most(longer) && longer < MOST) {
+        while (others > most(longer) && longer < MAX_LENGTH) {
             longer <<= 1;
         }
         return longer;
@@ -118,7 +118,7 @@ public final class TableLength {
      * is filled.
      */
     public static int capacity(int expected) {
-        return (int) Math.min(MOST, expected * 4L / 3 + 1);
+        return (int) Math.min(MAX_LENGTH, expected * 4L / 3 + 1);
     }
 
     /**

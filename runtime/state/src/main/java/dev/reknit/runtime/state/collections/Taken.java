@@ -28,7 +28,7 @@ final class Taken extends Change {
     }
 
     @Override
-    void takeBack() {
+    void rollBack() {
         ArrayDeque<Object> before = new ArrayDeque<>(place);
         for (int i = 0; i < place; i++) {
             Object each = queue.poll(null);

@@ -122,7 +122,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         UndoLog log = saveAddition(true);
         elements.given(element);
         super.addFirst(element);
-        told(log, 0, 0, 1);
+        reportWrite(log, 0, 0, 1);
     }
 
     @Override
@@ -130,7 +130,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         UndoLog log = saveAddition(false);
         elements.given(element);
         super.addLast(element);
-        told(log, size() - 1, 0, 1);
+        reportWrite(log, size() - 1, 0, 1);
     }
 
     private @Nullable UndoLog saveAddition(boolean first) {
@@ -154,7 +154,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         }
         UndoLog log = saveRemoval(0, first);
         super.pollFirst();
-        told(log, 0, 1, 0);
+        reportWrite(log, 0, 1, 0);
         return first;
     }
 
@@ -166,7 +166,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         }
         UndoLog log = saveRemoval(size() - 1, last);
         super.pollLast();
-        told(log, size(), 1, 0);
+        reportWrite(log, size(), 1, 0);
         return last;
     }
 
@@ -202,7 +202,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
             if (o.equals(element)) {
                 UndoLog log = saveRemoval(index, element);
                 each.remove();
-                told(log, index, 1, 0);
+                reportWrite(log, index, 1, 0);
                 return true;
             }
         }
@@ -213,7 +213,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     public void clear() {
         UndoLog log = saveAll();
         super.clear();
-        told(log);
+        reportWrite(log);
     }
 
     @Override
@@ -223,7 +223,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         try {
             return super.removeIf(filter);
         } finally {
-            told(log); // The filter may have thrown half-way.
+            reportWrite(log); // The filter may have thrown half-way.
         }
     }
 
@@ -234,7 +234,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         try {
             return super.removeAll(c);
         } finally {
-            told(log);
+            reportWrite(log);
         }
     }
 
@@ -245,7 +245,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         try {
             return super.retainAll(c);
         } finally {
-            told(log);
+            reportWrite(log);
         }
     }
 
@@ -263,13 +263,13 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     }
 
     /** Reports a completed change to the recorder, and to the keeper if no scope is open. */
-    private void told(@Nullable UndoLog log) {
+    private void reportWrite(@Nullable UndoLog log) {
         elements.changedAnywhere();
         notifyKeeper(log);
     }
 
     /** Reports a completed change at a known index. */
-    private void told(@Nullable UndoLog log, int index, int removed, int added) {
+    private void reportWrite(@Nullable UndoLog log, int index, int removed, int added) {
         elements.spliced(index, removed, added);
         notifyKeeper(log);
     }
@@ -353,7 +353,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
                 expected = changes;
             }
             under.remove();
-            told(log);
+            reportWrite(log);
         }
 
         @Override

@@ -141,11 +141,11 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         UndoLog log = saveElement(index);
         elements.given(element);
         E old = super.set(index, element);
-        told(log, index, 1, 1);
+        reportWrite(log, index, 1, 1);
         return old;
     }
 
-    /** Logs an element before it is replaced. Returns the log to pass to {@link #told} afterwards. */
+    /** Logs an element before it is replaced. Returns the log to pass to {@link #reportWrite} afterwards. */
     @Nullable
     UndoLog saveElement(int index) {
         UndoLog log = UndoLog.current();
@@ -164,7 +164,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         UndoLog log = saveInsertion(size());
         elements.given(element);
         super.add(element);
-        told(log, size() - 1, 0, 1);
+        reportWrite(log, size() - 1, 0, 1);
         return true;
     }
 
@@ -173,7 +173,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         UndoLog log = saveInsertion(index);
         elements.given(element);
         super.add(index, element);
-        told(log, index, 0, 1);
+        reportWrite(log, index, 0, 1);
     }
 
     /** Since Java 21 a method of the superclass. */
@@ -199,7 +199,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
             log.end(ArrayListUndo.REMOVED);
         }
         super.remove(index);
-        told(log, index, 1, 0);
+        reportWrite(log, index, 1, 0);
         return old;
     }
 
@@ -230,7 +230,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         UndoLog log = saveInsertion(size());
         elements.given(added);
         super.addAll(new HandedArray<E>(added));
-        told(log, size() - added.length, 0, added.length);
+        reportWrite(log, size() - added.length, 0, added.length);
         return added.length > 0;
     }
 
@@ -243,7 +243,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         UndoLog log = saveInsertion(index);
         elements.given(added);
         super.addAll(index, new HandedArray<E>(added));
-        told(log, index, 0, added.length);
+        reportWrite(log, index, 0, added.length);
         return added.length > 0;
     }
 
@@ -251,14 +251,14 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     protected void removeRange(int fromIndex, int toIndex) {
         UndoLog log = saveRange(fromIndex, toIndex);
         super.removeRange(fromIndex, toIndex);
-        told(log, fromIndex, toIndex - fromIndex, 0);
+        reportWrite(log, fromIndex, toIndex - fromIndex, 0);
     }
 
     @Override
     public void clear() {
         UndoLog log = saveRange(0, size());
         super.clear();
-        told(log);
+        reportWrite(log);
     }
 
     @Override
@@ -268,7 +268,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         try {
             return super.removeAll(c);
         } finally {
-            told(log); // The other collection may have thrown half-way.
+            reportWrite(log); // The other collection may have thrown half-way.
         }
     }
 
@@ -279,7 +279,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         try {
             return super.retainAll(c);
         } finally {
-            told(log);
+            reportWrite(log);
         }
     }
 
@@ -290,7 +290,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         try {
             return super.removeIf(filter);
         } finally {
-            told(log);
+            reportWrite(log);
         }
     }
 
@@ -302,7 +302,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         try {
             super.replaceAll(element -> given(operator.apply(element)));
         } finally {
-            told(log);
+            reportWrite(log);
         }
     }
 
@@ -319,7 +319,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         try {
             super.sort(c);
         } finally {
-            told(log);
+            reportWrite(log);
         }
     }
 
@@ -331,7 +331,10 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         return log;
     }
 
-    /** Logs a range before its elements are changed or removed. Returns the log to pass to {@link #told} afterwards. */
+    /**
+     * Logs a range before its elements are changed or removed. Returns the log to pass to {@link #reportWrite}
+     * afterwards.
+     */
     @Nullable
     UndoLog saveRange(int from, int to) {
         UndoLog log = UndoLog.current();
@@ -351,13 +354,13 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     }
 
     /** Reports a completed change to the recorder, and to the keeper if no scope is open. */
-    void told(@Nullable UndoLog log) {
+    void reportWrite(@Nullable UndoLog log) {
         elements.changedAnywhere();
         notifyKeeper(log);
     }
 
     /** Reports a completed change at a known index. */
-    void told(@Nullable UndoLog log, int index, int removed, int added) {
+    void reportWrite(@Nullable UndoLog log, int index, int removed, int added) {
         elements.spliced(index, removed, added);
         notifyKeeper(log);
     }
@@ -398,7 +401,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     }
 
     /** Restores the elements of a range, which may have become longer or shorter since. */
-    void putBack(int from, @Nullable Object[] before, int size) {
+    void restoreEntry(int from, @Nullable Object[] before, int size) {
         int now = before.length + size() - size;
         if (now != before.length) {
             super.removeRange(from, from + now);

@@ -46,21 +46,21 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     public void set(int bitIndex) {
         UndoLog log = save(bitIndex);
         super.set(bitIndex);
-        told(log, bitIndex, bitIndex);
+        reportWrite(log, bitIndex, bitIndex);
     }
 
     @Override
     public void clear(int bitIndex) {
         UndoLog log = save(bitIndex);
         super.clear(bitIndex);
-        told(log, bitIndex, bitIndex);
+        reportWrite(log, bitIndex, bitIndex);
     }
 
     @Override
     public void flip(int bitIndex) {
         UndoLog log = save(bitIndex);
         super.flip(bitIndex);
-        told(log, bitIndex, bitIndex);
+        reportWrite(log, bitIndex, bitIndex);
     }
 
     private @Nullable UndoLog save(int bitIndex) {
@@ -79,21 +79,21 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     public void set(int fromIndex, int toIndex) {
         UndoLog log = save(fromIndex, toIndex);
         super.set(fromIndex, toIndex);
-        told(log, fromIndex, toIndex - 1);
+        reportWrite(log, fromIndex, toIndex - 1);
     }
 
     @Override
     public void clear(int fromIndex, int toIndex) {
         UndoLog log = save(fromIndex, toIndex);
         super.clear(fromIndex, toIndex);
-        told(log, fromIndex, toIndex - 1);
+        reportWrite(log, fromIndex, toIndex - 1);
     }
 
     @Override
     public void flip(int fromIndex, int toIndex) {
         UndoLog log = save(fromIndex, toIndex);
         super.flip(fromIndex, toIndex);
-        told(log, fromIndex, toIndex - 1);
+        reportWrite(log, fromIndex, toIndex - 1);
     }
 
     private @Nullable UndoLog save(int fromIndex, int toIndex) {
@@ -117,35 +117,35 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     public void clear() {
         UndoLog log = saveAll(UndoLog.current());
         super.clear();
-        told(log);
+        reportWrite(log);
     }
 
     @Override
     public void and(BitSet set) {
         UndoLog log = saveAll(UndoLog.current());
         super.and(set);
-        told(log);
+        reportWrite(log);
     }
 
     @Override
     public void or(BitSet set) {
         UndoLog log = saveAll(UndoLog.current());
         super.or(set);
-        told(log);
+        reportWrite(log);
     }
 
     @Override
     public void xor(BitSet set) {
         UndoLog log = saveAll(UndoLog.current());
         super.xor(set);
-        told(log);
+        reportWrite(log);
     }
 
     @Override
     public void andNot(BitSet set) {
         UndoLog log = saveAll(UndoLog.current());
         super.andNot(set);
-        told(log);
+        reportWrite(log);
     }
 
     private @Nullable UndoLog saveAll(@Nullable UndoLog log) {
@@ -159,13 +159,13 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     }
 
     /** Reports a completed change to the recorder, and to the keeper if no scope is open. */
-    private void told(@Nullable UndoLog log) {
+    private void reportWrite(@Nullable UndoLog log) {
         splices.changedAnywhere();
         notifyKeeper(log);
     }
 
     /** Reports a completed change of the bits from {@code first} to {@code last}, inclusive. */
-    private void told(@Nullable UndoLog log, int first, int last) {
+    private void reportWrite(@Nullable UndoLog log, int first, int last) {
         SpliceRecorder recorder = splices.recorder;
         if (recorder != null) {
             int before = recorder.size();

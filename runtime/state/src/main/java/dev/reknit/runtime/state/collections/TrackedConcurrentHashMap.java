@@ -75,7 +75,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         }
         V old = super.put(key, value);
         count(old, value);
-        entries.told(key, null);
+        entries.reportWrite(key, null);
         return old;
     }
 
@@ -89,7 +89,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         V present = super.putIfAbsent(key, value);
         if (present == null) {
             count(null, value);
-            entries.told(key, null);
+            entries.reportWrite(key, null);
             return null;
         }
         return entries.out(present);
@@ -113,7 +113,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     public void putAll(Map<? extends K, ? extends V> from) {
         if (!entries.isHeard(UndoLog.current())) {
             super.putAll(new PutAllSource<>(entries, from));
-            entries.allTold(null);
+            entries.reportAll(null);
         } else {
             from.forEach(this::put);
         }
@@ -127,7 +127,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
             V removed = super.remove(key);
             if (removed != null) {
                 count(removed, null);
-                entries.told(key, null);
+                entries.reportWrite(key, null);
             }
             return removed;
         }
@@ -154,7 +154,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
             boolean done = value == null ? super.remove(key, expected) : super.replace((K) key, (V) expected, value);
             if (done) {
                 count(expected, value);
-                entries.told(key, null);
+                entries.reportWrite(key, null);
             }
             return done;
         }
@@ -181,7 +181,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         if (log == null) {
             V old = super.replace(key, value);
             if (old != null) {
-                entries.told(key, null);
+                entries.reportWrite(key, null);
             }
             return old;
         }
@@ -203,7 +203,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     public void clear() {
         if (UndoLog.current() == null) {
             super.clear();
-            entries.allTold(null);
+            entries.reportAll(null);
         } else {
             super.keySet().forEach(this::remove);
         }
@@ -222,7 +222,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         if (value == null) {
             return null;
         }
-        entries.told(key, log);
+        entries.reportWrite(key, log);
         return entries.out(value);
     }
 
@@ -230,7 +230,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> remapping) {
         Objects.requireNonNull(remapping);
         UndoLog log = UndoLog.current();
-        return told(
+        return reportWrite(
                 key,
                 super.computeIfPresent(
                         key, (same, now) -> computed(key, now, remapping.apply(same, entries.out(now)), log)),
@@ -242,7 +242,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         Objects.requireNonNull(remapping);
         entries.noteKey(key);
         UndoLog log = UndoLog.current();
-        return told(
+        return reportWrite(
                 key,
                 super.compute(
                         key,
@@ -257,7 +257,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         Objects.requireNonNull(remapping);
         entries.noteKey(key);
         UndoLog log = UndoLog.current();
-        return told(
+        return reportWrite(
                 key,
                 super.compute(
                         key,
@@ -266,8 +266,8 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
                 log);
     }
 
-    private @Nullable V told(K key, @Nullable V value, @Nullable UndoLog log) {
-        entries.told(key, log);
+    private @Nullable V reportWrite(K key, @Nullable V value, @Nullable UndoLog log) {
+        entries.reportWrite(key, log);
         return value;
     }
 

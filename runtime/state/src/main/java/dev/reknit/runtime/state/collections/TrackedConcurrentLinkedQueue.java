@@ -137,7 +137,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
                         under.remove();
                         return true;
                     });
-                    told();
+                    reportWrite();
                 } else {
                     Change.logged(TrackedConcurrentLinkedQueue.this, new Taken(nodes), log)
                             .take(removed, index);
@@ -161,7 +161,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
         UndoLog log = UndoLog.current();
         if (log == null) {
             nodes.add(e, false, null);
-            told();
+            reportWrite();
             return true;
         }
         Offered change = Change.logged(this, new Offered(nodes, new Object[] {e}), log);
@@ -182,7 +182,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
         UndoLog log = UndoLog.current();
         if (log == null) {
             boolean any = nodes.addAll(added, null);
-            told();
+            reportWrite();
             return any;
         }
         Offered change = Change.logged(this, new Offered(nodes, added), log);
@@ -198,7 +198,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
         if (log == null) {
             E polled = nodes.poll(null);
             if (polled != null) {
-                told();
+                reportWrite();
             }
             return polled;
         }
@@ -209,7 +209,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     @Override
     public boolean remove(@Nullable Object o) {
         if (o == null || UndoLog.current() == null) {
-            return o != null && told(nodes.change(all -> all.removeFirstOccurrence(o)));
+            return o != null && reportWrite(nodes.change(all -> all.removeFirstOccurrence(o)));
         }
         for (Iterator<E> each = iterator(); each.hasNext(); ) {
             if (o.equals(each.next())) {
@@ -227,7 +227,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
             try {
                 return nodes.change(all -> all.removeIf(filter));
             } finally {
-                told(); // the filter may have thrown half-way
+                reportWrite(); // the filter may have thrown half-way
             }
         }
         boolean any = false;
@@ -258,15 +258,15 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     }
 
     /** Notifies the keeper after a change outside a scope. */
-    private void told() {
+    private void reportWrite() {
         if (mark < 0) {
             Keeper.written(this);
         }
     }
 
-    private boolean told(boolean changed) {
+    private boolean reportWrite(boolean changed) {
         if (changed) {
-            told();
+            reportWrite();
         }
         return changed;
     }

@@ -150,7 +150,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         UndoLog log = UndoLog.current();
         if (log == null) {
             E old = super.set(index, element);
-            told();
+            reportWrite();
             return old;
         }
         @Nullable Object[] before = new @Nullable Object[1];
@@ -196,7 +196,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         if (change != null) {
             change.done = true;
         } else {
-            told();
+            reportWrite();
         }
         return true;
     }
@@ -207,7 +207,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         UndoLog log = UndoLog.current();
         if (log == null) {
             E old = super.remove(index);
-            told();
+            reportWrite();
             return old;
         }
         @Nullable Object[] before = new @Nullable Object[1];
@@ -249,7 +249,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         if (UndoLog.current() == null) {
             int added = super.addAllAbsent(new HandedArray<E>(offered));
             if (added > 0) {
-                told();
+                reportWrite();
             }
             return added;
         }
@@ -293,7 +293,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         if (log == null) {
             boolean removed = super.removeIf(filter);
             if (removed) {
-                told();
+                reportWrite();
             }
             return removed;
         }
@@ -313,7 +313,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         UndoLog log = UndoLog.current();
         if (log == null) {
             super.replaceAll(each -> given(operator.apply(each)));
-            told();
+            reportWrite();
             return;
         }
         Splice change = Change.logged(owner(), new Splice(this, 0, new ArrayList<>(), new ArrayList<>()), log);
@@ -337,7 +337,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         UndoLog log = UndoLog.current();
         if (log == null) {
             super.sort(c);
-            told();
+            reportWrite();
             return;
         }
         @SuppressWarnings("unchecked")
@@ -354,7 +354,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     }
 
     /** Notifies the keeper after a change outside a scope. */
-    void told() {
+    void reportWrite() {
         if (mark < 0) {
             Keeper.written(this);
         }

@@ -95,37 +95,37 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
 
     @Override
     public boolean add(E e) {
-        return told(list.addIfAbsent(e));
+        return reportWrite(list.addIfAbsent(e));
     }
 
     @Override
     public boolean addAll(Collection<? extends E> c) {
-        return told(list.addAllAbsent(c) > 0);
+        return reportWrite(list.addAllAbsent(c) > 0);
     }
 
     @Override
     public boolean remove(@Nullable Object o) {
-        return told(list.remove(o));
+        return reportWrite(list.remove(o));
     }
 
     @Override
     public boolean removeAll(Collection<?> c) {
-        return told(list.removeAll(c));
+        return reportWrite(list.removeAll(c));
     }
 
     @Override
     public boolean retainAll(Collection<?> c) {
-        return told(list.retainAll(c));
+        return reportWrite(list.retainAll(c));
     }
 
     @Override
     public boolean removeIf(Predicate<? super E> filter) {
-        return told(list.removeIf(filter));
+        return reportWrite(list.removeIf(filter));
     }
 
     @Override
     public void clear() {
-        told(list.removeIf(element -> true));
+        reportWrite(list.removeIf(element -> true));
     }
 
     @Override
@@ -150,7 +150,7 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
         mark = now;
     }
 
-    private boolean told(boolean changed) {
+    private boolean reportWrite(boolean changed) {
         if (changed && mark < 0 && UndoLog.current() == null) {
             Keeper.written(this);
         }

@@ -114,7 +114,7 @@ final class TrackedCopyOnWriteSubList<E extends @Nullable Object> extends SubLis
         if (log == null) {
             boolean changed = change.getAsBoolean();
             if (changed) {
-                list.told();
+                list.reportWrite();
             }
             return changed;
         }

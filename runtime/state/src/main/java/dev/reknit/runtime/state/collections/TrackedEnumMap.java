@@ -66,7 +66,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
             entries.saveValue(key, log);
         }
         V old = super.put(key, value);
-        entries.told(key, log);
+        entries.reportWrite(key, log);
         return old;
     }
 
@@ -85,7 +85,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
         int before = size();
         V removed = super.remove(key);
         if (size() != before) {
-            entries.told(key, log);
+            entries.reportWrite(key, log);
         }
         return removed;
     }
@@ -97,7 +97,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
             entries.saveAll(log);
         }
         super.clear();
-        entries.allTold(log);
+        entries.reportAll(log);
     }
 
     @Override

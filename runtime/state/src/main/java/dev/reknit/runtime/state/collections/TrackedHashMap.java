@@ -95,7 +95,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         }
         int before = size();
         V old = super.put(key, value);
-        entries.toldAdded(key, before, size(), log);
+        entries.reportAdded(key, before, size(), log);
         return old;
     }
 
@@ -109,7 +109,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
             entries.added(size());
         }
         if (entries.mayHaveGrown(before, size())) {
-            entries.allTold(log);
+            entries.reportAll(log);
         }
     }
 
@@ -123,7 +123,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         int before = size();
         V present = super.putIfAbsent(key, value);
         if (present == null) {
-            entries.toldAdded(key, before, size(), log);
+            entries.reportAdded(key, before, size(), log);
         }
         return entries.out(present);
     }
@@ -137,7 +137,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         int before = size();
         V removed = super.remove(key);
         if (removed != null || size() != before) {
-            entries.told(key, log);
+            entries.reportWrite(key, log);
         }
         return removed;
     }
@@ -148,7 +148,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
         }
-        return super.remove(key, value) && told(key, log);
+        return super.remove(key, value) && reportWrite(key, log);
     }
 
     @Override
@@ -158,7 +158,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
             entries.saveAll(log);
         }
         super.clear();
-        entries.allTold(log);
+        entries.reportAll(log);
     }
 
     @Override
@@ -168,7 +168,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (log != null && super.containsKey(key)) {
             entries.saveValue(key, log);
         }
-        return super.replace(key, expected, value) && told(key, log);
+        return super.replace(key, expected, value) && reportWrite(key, log);
     }
 
     @Override
@@ -180,13 +180,13 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         }
         V old = super.replace(key, value);
         if (old != null || super.containsKey(key)) {
-            entries.told(key, log);
+            entries.reportWrite(key, log);
         }
         return old;
     }
 
-    private boolean told(@Nullable Object key, @Nullable UndoLog log) {
-        entries.told(key, log);
+    private boolean reportWrite(@Nullable Object key, @Nullable UndoLog log) {
+        entries.reportWrite(key, log);
         return true;
     }
 
@@ -205,7 +205,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         int before = size();
         V value = super.computeIfAbsent(key, mapping);
         growAfter(key, before);
-        entries.toldAdded(key, before, size(), log);
+        entries.reportAdded(key, before, size(), log);
         entries.noteValue(key, value);
         return entries.out(value);
     }
@@ -216,7 +216,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         int before = size();
         V value = super.computeIfPresent(key, log == null ? remapping : saving(remapping, key, log));
         if (value != null || size() != before) {
-            entries.told(key, log);
+            entries.reportWrite(key, log);
         }
         entries.noteValue(key, value);
         return value;
@@ -229,7 +229,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         int before = size();
         V value = super.compute(key, log == null ? remapping : saving(remapping, key, log));
         growAfter(key, before);
-        entries.toldAdded(key, before, size(), log);
+        entries.reportAdded(key, before, size(), log);
         entries.noteValue(key, value);
         return value;
     }
@@ -244,7 +244,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         int before = size();
         V merged = super.merge(key, value, log == null ? remapping : saving(remapping, key, log));
         growAfter(key, before);
-        entries.toldAdded(key, before, size(), log);
+        entries.reportAdded(key, before, size(), log);
         entries.noteValue(key, merged);
         return merged;
     }
@@ -292,7 +292,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
                 return replaced;
             });
         } finally {
-            entries.allTold(log); // The function may have thrown half-way.
+            entries.reportAll(log); // The function may have thrown half-way.
         }
     }
 

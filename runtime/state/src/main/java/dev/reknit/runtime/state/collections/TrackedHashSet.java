@@ -68,7 +68,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
         int before = size();
         boolean added = super.add(element);
         if (added) {
-            entries.toldAdded(element, before, size(), log);
+            entries.reportAdded(element, before, size(), log);
         }
         return added;
     }
@@ -79,11 +79,11 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
         if (log != null && super.contains(element)) {
             entries.saveEntry(element, log);
         }
-        return super.remove(element) && told(element, log);
+        return super.remove(element) && reportWrite(element, log);
     }
 
-    private boolean told(@Nullable Object element, @Nullable UndoLog log) {
-        entries.told(element, log);
+    private boolean reportWrite(@Nullable Object element, @Nullable UndoLog log) {
+        entries.reportWrite(element, log);
         return true;
     }
 
@@ -94,7 +94,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
             entries.saveAll(log);
         }
         super.clear();
-        entries.allTold(log);
+        entries.reportAll(log);
     }
 
     @Override

@@ -353,7 +353,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
     }
 
     /** Notifies the keeper of a change outside a scope. */
-    void told(@Nullable UndoLog log) {
+    void reportWrite(@Nullable UndoLog log) {
         if (log == null && mark < 0) {
             Keeper.written(this);
         }

@@ -56,7 +56,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
         list.elements().out(under.get(index));
         UndoLog log = list.saveElement(offset + index);
         E old = under.set(index, list.given(element));
-        list.told(log, offset + index, 1, 1);
+        list.reportWrite(log, offset + index, 1, 1);
         return old;
     }
 
@@ -66,7 +66,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
         try {
             return under.removeAll(c);
         } finally {
-            list.told(log);
+            list.reportWrite(log);
         }
     }
 
@@ -76,7 +76,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
         try {
             return under.retainAll(c);
         } finally {
-            list.told(log);
+            list.reportWrite(log);
         }
     }
 
@@ -86,7 +86,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
         try {
             return under.removeIf(filter);
         } finally {
-            list.told(log);
+            list.reportWrite(log);
         }
     }
 
@@ -96,7 +96,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
         try {
             under.sort(c);
         } finally {
-            list.told(log);
+            list.reportWrite(log);
         }
     }
 
@@ -114,7 +114,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
                 return list.given(replacement);
             });
         } finally {
-            list.told(UndoLog.current());
+            list.reportWrite(UndoLog.current());
         }
     }
 

@@ -102,7 +102,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         UndoLog log = UndoLog.current();
         contents.putting(key, log);
         V old = super.put(key, value);
-        contents.told(key, log);
+        contents.reportWrite(key, log);
         return contents.out(old);
     }
 
@@ -113,7 +113,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         contents.putting(key, log);
         V present = super.putIfAbsent(key, value);
         if (present == null) {
-            contents.told(key, log);
+            contents.reportWrite(key, log);
         }
         return contents.out(present);
     }
@@ -133,7 +133,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         int before = size();
         V removed = super.remove(key);
         if (size() != before) {
-            contents.told(key, log);
+            contents.reportWrite(key, log);
         }
         return contents.out(removed);
     }
@@ -145,7 +145,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         contents.changing(key, log);
         boolean replaced = super.replace(key, oldValue, newValue);
         if (replaced) {
-            contents.told(key, log);
+            contents.reportWrite(key, log);
         }
         return replaced;
     }
@@ -157,7 +157,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         contents.changing(key, log);
         V old = super.replace(key, value);
         if (old != null || super.containsKey(key)) {
-            contents.told(key, log);
+            contents.reportWrite(key, log);
         }
         return contents.out(old);
     }
@@ -174,7 +174,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
             return contents.out(present);
         }
         V value = super.computeIfAbsent(key, function);
-        contents.told(key, log);
+        contents.reportWrite(key, log);
         return held(key, value);
     }
 
@@ -186,7 +186,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         int before = size();
         V value = super.computeIfPresent(key, handing(function));
         if (value != null || size() != before) {
-            contents.told(key, log);
+            contents.reportWrite(key, log);
         }
         return held(key, value);
     }
@@ -197,7 +197,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         UndoLog log = UndoLog.current();
         contents.putting(key, log);
         V value = super.compute(key, handing(function));
-        contents.told(key, log);
+        contents.reportWrite(key, log);
         return held(key, value);
     }
 
@@ -212,7 +212,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
                 key,
                 value,
                 contents.isReaching() ? (old, given) -> function.apply(contents.out(old), given) : function);
-        contents.told(key, log);
+        contents.reportWrite(key, log);
         return held(key, merged);
     }
 
@@ -247,7 +247,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
             TreeMapUndo.saveAll(this, new TreeMap<>(raw()), log);
         }
         super.clear();
-        contents.allTold(log);
+        contents.reportAll(log);
     }
 
     @Override
@@ -267,7 +267,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         UndoLog log = UndoLog.current();
         contents.changing(next.getKey(), log);
         Map.Entry<K, V> polled = first ? super.pollFirstEntry() : super.pollLastEntry();
-        contents.told(next.getKey(), log);
+        contents.reportWrite(next.getKey(), log);
         return contents.entryOut(polled);
     }
 

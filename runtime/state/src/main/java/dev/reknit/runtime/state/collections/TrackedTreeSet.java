@@ -108,11 +108,11 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     public boolean add(E element) {
         UndoLog log = UndoLog.current();
         contents.putting(element, log);
-        return super.add(element) && told(element, log);
+        return super.add(element) && reportWrite(element, log);
     }
 
-    private boolean told(@Nullable Object element, @Nullable UndoLog log) {
-        contents.told(element, log);
+    private boolean reportWrite(@Nullable Object element, @Nullable UndoLog log) {
+        contents.reportWrite(element, log);
         return true;
     }
 
@@ -130,7 +130,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     public boolean remove(Object element) {
         UndoLog log = UndoLog.current();
         contents.changing((E) element, log);
-        return super.remove(element) && told(element, log);
+        return super.remove(element) && reportWrite(element, log);
     }
 
     @Override
@@ -144,7 +144,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
             log.end(CLEARED);
         }
         super.clear();
-        contents.allTold(log);
+        contents.reportAll(log);
     }
 
     /** The whole set as a view of the superclass. */
@@ -170,7 +170,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
         UndoLog log = UndoLog.current();
         contents.changing(next, log);
         E polled = first ? super.pollFirst() : super.pollLast();
-        contents.told(next, log);
+        contents.reportWrite(next, log);
         return contents.out(polled);
     }
 

@@ -21,7 +21,7 @@ import java.util.function.BiFunction;
  */
 final class OrderedPrograms<T> {
     private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 100_000 : 4_000;
-    private static final int MOST_STEPS = 12;
+    private static final int MAX_STEPS = 12;
     private static final int DEEPEST = 3;
 
     /** Of an argument with several faults, the JDK and we may find another one first. */
@@ -80,7 +80,7 @@ final class OrderedPrograms<T> {
     }
 
     private void run() {
-        for (int i = chance.nextInt(MOST_STEPS); i > 0; i--) {
+        for (int i = chance.nextInt(MAX_STEPS); i > 0; i--) {
             step();
         }
         scope(0);
@@ -89,7 +89,7 @@ final class OrderedPrograms<T> {
     }
 
     private void steps(int depth) {
-        for (int i = chance.nextInt(MOST_STEPS); i > 0; i--) {
+        for (int i = chance.nextInt(MAX_STEPS); i > 0; i--) {
             if (depth < DEEPEST && chance.nextInt(8) == 0) {
                 scope(depth + 1);
             } else {

@@ -11,7 +11,7 @@ import org.junit.platform.launcher.TestIdentifier;
  * class or other container gets a line if it was itself skipped or failed.
  */
 final class Recorder implements TestExecutionListener {
-    private static final int MOST_OF_A_MESSAGE = 300;
+    private static final int MAX_OF_A_MESSAGE = 300;
 
     private final Map<String, String> lines = new ConcurrentSkipListMap<>();
 
@@ -40,7 +40,7 @@ final class Recorder implements TestExecutionListener {
     }
 
     private void record(TestIdentifier test, String outcome, String failure) {
-        String message = failure.substring(0, Math.min(failure.length(), MOST_OF_A_MESSAGE));
+        String message = failure.substring(0, Math.min(failure.length(), MAX_OF_A_MESSAGE));
         lines.put(test.getUniqueId(), outcome + '\t' + inOneCell(test.getUniqueId()) + '\t' + inOneCell(message));
     }
 

@@ -25,7 +25,7 @@ import net.bytebuddy.jar.asm.Type;
  * <p>A constructor also sets the object's initial mark, and omits the test while the object cannot have escaped. The
  * inserted code has no branch, so it needs no stack map frame.
  */
-final class Looks extends Operands {
+final class DirtyChecks extends Operands {
     /** The extra stack slots for keeping the object below a value of two slots. */
     private static final int STACK = 2;
 
@@ -50,7 +50,7 @@ final class Looks extends Operands {
      * @param ofArrays whether the code may change arrays, or let other code change them, without logging that
      * @param writesArrays whether the code may change arrays at all
      */
-    Looks(MethodVisitor next, OpenFields open, Code code, boolean ofArrays, boolean writesArrays) {
+    DirtyChecks(MethodVisitor next, OpenFields open, Code code, boolean ofArrays, boolean writesArrays) {
         super(next, open.type().version(), code == Code.CONSTRUCTOR);
         this.open = open;
         this.nest = open.nest();
@@ -180,7 +180,7 @@ final class Looks extends Operands {
             hideSelf();
         }
         String self = type.name();
-        boolean isTopmost = nest.marks(self) && !nest.heirs().contains(self);
+        boolean isTopmost = nest.marks(self) && !nest.subclasses().contains(self);
         if (constructs && isTopmost && !owner.equals(self)) {
             mv.visitVarInsn(Opcodes.ALOAD, 0);
             mv.visitMethodInsn(Opcodes.INVOKESTATIC, self, Names.BORN, "(L" + self + ";)V", false);

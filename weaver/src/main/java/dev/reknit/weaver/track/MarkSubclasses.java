@@ -10,15 +10,16 @@ import java.util.Set;
  * Finds the classes of a nest that inherit their mark field from a superclass. Only one class of a hierarchy may
  * declare the field.
  */
-record MarkHeirs(TrackedNest nest, NestMembers kin, ClassIndex index, Superclasses.Known tracked, Decisions decisions) {
+record MarkSubclasses(
+        TrackedNest nest, NestMembers kin, ClassIndex index, Superclasses.Known tracked, Decisions decisions) {
     Set<String> find() {
-        Set<String> heirs = new HashSet<>();
+        Set<String> subclasses = new HashSet<>();
         for (NestMembers.Member each : kin.members().values()) {
             if (nest.marks(each.type().name()) && inherits(each.type())) {
-                heirs.add(each.type().name());
+                subclasses.add(each.type().name());
             }
         }
-        return heirs;
+        return subclasses;
     }
 
     private boolean inherits(ClassModel type) {
@@ -38,14 +39,14 @@ record MarkHeirs(TrackedNest nest, NestMembers kin, ClassIndex index, Superclass
         return false;
     }
 
-    private boolean marks(ClassModel type, String heir) {
+    private boolean marks(ClassModel type, String subclass) {
         if (kin.members().containsKey(type.name())) {
             return nest.marks(type.name());
         }
         if (type.isWoven()) {
             return Names.isMarked(type);
         }
-        tracked.is(type.name(), heir); // Forces the decision on that class.
+        tracked.is(type.name(), subclass); // Forces the decision on that class.
         TrackedNest other = decisions.nest(type.name());
         return other != null && other.marks(type.name());
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Maps object numbers to fingerprints of their saved contents. Pages are allocated on demand, and released when they
  * become empty. Not thread-safe.
  */
-final class Prints {
+final class Fingerprints {
     private static final int PAGE_BITS = 6;
     private static final int PAGE = 1 << PAGE_BITS;
     private static final int NONE = 0;

@@ -3,7 +3,7 @@ package dev.reknit.runtime.encoding;
 import java.util.Arrays;
 
 /** A FIFO queue of the slots whose objects are created, but whose fields and contents are not yet loaded. */
-final class Made {
+final class FillQueue {
     private int[] slots = new int[8];
     private int first;
     private int last;

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  * Frees the space of the chunks that no backup refers to. A mostly unused pack is deleted once its needed chunks have
  * been copied to another. A crash may leave duplicates, of which one copy is then unused.
  */
-final class PieceCollector {
+final class ChunkCollector {
     private final PieceIndex index;
     private final Folder folder;
     private final @Nullable KeyProvider keys;
     private final int packBytes;
 
-    PieceCollector(PieceIndex index, Folder folder, @Nullable KeyProvider keys, int packBytes) {
+    ChunkCollector(PieceIndex index, Folder folder, @Nullable KeyProvider keys, int packBytes) {
         this.index = index;
         this.folder = folder;
         this.keys = keys;

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * has the form that {@link Front} shows. The runtime has no library for class files, and this needs no more than a
  * dozen instructions.
  */
-final class FrontWriter {
+final class ProxyWriter {
     private static final String FRONT = Front.class.getName().replace('.', '/');
     private static final String OBJECT = "java/lang/Object";
     private static final int JAVA_11 = 55;
-    private static final int MOST_SLOTS = 200;
+    private static final int MAX_SLOTS = 200;
     private static final MethodType CONSTRUCTOR = MethodType.methodType(void.class, Object.class, Method[].class);
 
     private static final int SIPUSH = 17;
@@ -50,7 +50,7 @@ final class FrontWriter {
     private final String name;
     private final ConstantPool pool = new ConstantPool();
 
-    private FrontWriter(Class<?> type, String name) {
+    private ProxyWriter(Class<?> type, String name) {
         this.type = type;
         this.name = name;
     }
@@ -82,12 +82,12 @@ final class FrontWriter {
                 }
             }
             access(lookup, type);
-            if (slots > MOST_SLOTS || methods.size() > Short.MAX_VALUE) {
+            if (slots > MAX_SLOTS || methods.size() > Short.MAX_VALUE) {
                 return null;
             }
             Method[] all = methods.values().toArray(Method[]::new);
             String name = lookup.lookupClass().getName().replace('.', '/') + "$reknit$Front";
-            byte[] classFile = new FrontWriter(type, name).write(all);
+            byte[] classFile = new ProxyWriter(type, name).write(all);
             MethodHandles.Lookup generated = lookup.defineHiddenClass(classFile, false);
             MethodHandle constructor = generated.findConstructor(generated.lookupClass(), CONSTRUCTOR);
             return new Factory(constructor.asType(CONSTRUCTOR.changeReturnType(Object.class)), all);
