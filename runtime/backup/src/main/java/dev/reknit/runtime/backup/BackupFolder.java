@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The files of a store as backups have them, to be read like those of a store that nobody writes to. For one thread at a time. */
+/** A read-only view of a store's files in a backup. For one thread at a time. */
 final class BackupFolder extends ReadFolder {
     private static final byte[] ZEROS = new byte[8 << 10];
     private static final long MAX_CACHED_BYTES =
@@ -30,7 +30,7 @@ final class BackupFolder extends ReadFolder {
 
     private long lastKnownPack;
 
-    /** The chunks that were read last. A view of a store opens a pack of objects anew for each of its blocks. */
+    /** The most recently read chunks. A view of a store reopens a pack of objects for each of its blocks. */
     private final Map<PieceId, byte[]> cached = new LinkedHashMap<>(16, 0.75F, true);
 
     private long cachedBytes;
@@ -114,7 +114,7 @@ final class BackupFolder extends ReadFolder {
         private final long size;
         private final List<PieceId> pieces;
 
-        /** Where each piece ends. */
+        /** The end offset of each chunk. */
         private final long[] ends;
 
         private int loaded = -1;

@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 
 /** Writes one backup: chooses the earlier backups to build on, checks them, and saves the manifest last. */
 final class BackupRun {
-    /** After so many packs the progress is saved, so that an interrupted backup continues from there. */
+    /** The number of packs after which progress is saved, so that an interrupted backup resumes there. */
     private static final int PACKS = 4;
 
-    /** Each backup reads back so much of the previous one; each time another part. */
+    /** The size of the random sample of the previous backup that each backup reads back. */
     private static final long SCRUB_BYTES = 16 << 20;
 
-    /** The same for a remote repository, where downloads cost money. */
+    /** The size of that sample in a remote repository, where downloads cost money. */
     private static final long REMOTE_SCRUB_BYTES = 512 << 10;
 
     private final Storage storage;

@@ -23,12 +23,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Goes through a folder of the user's, each folder before what is in it, and that by its names. */
+/** Traverses a source folder in the order of names, each folder before its contents. */
 final class FolderBackup {
     /** How often a file is read that changes meanwhile. */
     private static final int ATTEMPTS = 3;
 
-    /** A change so shortly before a file was read may have the same time as one that came after it: a clock of files stands still for some ms. */
+    /**
+     * File timestamps advance in steps of some ms, so a change this shortly before a read may have the same time as a
+     * later one.
+     */
     private static final long CLOCK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Path root;

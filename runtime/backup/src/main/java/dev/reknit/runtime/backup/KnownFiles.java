@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What earlier backups tell of the files of a folder. Their lists are in the order in which the folder is gone through, so they are read beside it, and
- * take no memory. The first that has a file unchanged counts.
+ * Looks up files in earlier backups. Their lists are in traversal order, so they are streamed alongside the traversal
+ * and take no memory. The first backup that has a file unchanged is used.
  */
 final class KnownFiles {
     private final List<EntryReader> lists;
@@ -28,7 +28,7 @@ final class KnownFiles {
         index = reader.index();
     }
 
-    /** The same file with its content; null if it has to be read. Asked in the order of the paths. */
+    /** Returns the entry with its known chunks; null if the file has to be read. Called in the order of the paths. */
     @Nullable
     Entry unchanged(Entry found) {
         Entry unchanged = null;

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads pieces, and checks each against its id. For one thread. */
+/** Reads chunks, and checks each against its hash. For one thread. */
 final class PieceReader implements AutoCloseable {
     private static final int MOST_OPEN = 16;
 
@@ -37,10 +37,10 @@ final class PieceReader implements AutoCloseable {
     }
 
     /**
-     * Reads a piece.
+     * Reads a chunk.
      *
-     * @return good until the next is read
-     * @throws StoreException if it is damaged or gone
+     * @return valid until the next read
+     * @throws StoreException if it is damaged or missing
      */
     ByteBuffer read(PieceId id) throws IOException {
         while (true) {
@@ -96,12 +96,12 @@ final class PieceReader implements AutoCloseable {
         return piece;
     }
 
-    /** How the piece that was read last from a pack is compressed again, so that whoever could read it still can. */
+    /** Returns the compression of the chunk last read from a pack, so that a copy needs no other library. */
     Function<byte[], PackedRecord> packing(long pack) throws IOException {
         return pack(pack).wasZstandard() ? PackedRecord::fastest : PackedRecord::of;
     }
 
-    /** Where a piece is; throws a {@link StoreException} if it is gone. */
+    /** Returns the place of a chunk; throws a {@link StoreException} if it is missing. */
     PieceIndex.Place checkIsThere(PieceId id) {
         PieceIndex.Place place = index.place(id);
         if (place == null) {
@@ -117,7 +117,7 @@ final class PieceReader implements AutoCloseable {
         return place;
     }
 
-    /** How many bytes a piece has; 0 if it is gone. */
+    /** Returns the length of a chunk; 0 if it is missing. */
     int length(PieceId id) {
         PieceIndex.Place place = index.place(id);
         return place == null ? 0 : place.length();

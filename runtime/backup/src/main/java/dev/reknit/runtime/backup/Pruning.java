@@ -19,7 +19,7 @@ final class Pruning {
     /** The unused share at which retention rewrites a pack: old backups go all the time, and often free little. */
     private static final double UNUSED_AFTER_KEEP = 0.5;
 
-    /** Whoever deletes a backup by hand wants its space. */
+    /** The unused share at which {@code forget} rewrites a pack: an operator expects the space back. */
     static final double UNUSED_AFTER_DELETE = 0.05;
 
     private final Storage storage;

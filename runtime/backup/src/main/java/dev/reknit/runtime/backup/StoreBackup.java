@@ -133,7 +133,10 @@ final class StoreBackup {
         return flaws;
     }
 
-    /** The time of its last change says where its last record ends, its number which would be the next. */
+    /**
+     * Stores one file. Its entry has the end of its records as the modification time, and the next position as the
+     * inode.
+     */
     private void take(StoreFiles.Part part, DataFile file) throws IOException {
         boolean isSnapshot = part.next() == 0;
         long number = isSnapshot ? identity(file) : part.next();

@@ -25,13 +25,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that ship one store, and the waiting for them. Sweeping, backups and the lease have threads of their own,
- * so that none of them holds up the log. Safe for use by several threads.
+ * The threads that ship one store, and the methods that wait for them. Sweeping, backups and the lease have their own
+ * threads, so that none of them delays the log. Thread-safe.
  */
 final class Shipping implements ShippingListener {
     private static final Duration BACKUP_POLL = Duration.ofSeconds(5);
 
-    /** How long those wait for a silent site who can do without it. */
+    /** How long an operation that can do without the site waits for a silent one. */
     private static final long COURTESY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long LOOK_MILLIS = 50;
@@ -60,7 +60,7 @@ final class Shipping implements ShippingListener {
     private volatile boolean closed;
     private volatile boolean isSettled;
 
-    /** Whether somebody has waited in vain since the last round ended, so that the next one need not. */
+    /** Whether a wait has timed out since the last round ended, so that further waits are skipped. */
     private volatile boolean hangs;
 
     private Shipping(
@@ -236,16 +236,16 @@ final class Shipping implements ShippingListener {
 
     private void renew(StoreLease held) throws IOException {
         if (!held.renew()) {
-            tenure.check(); // Says more, if the take-over has come that far.
+            tenure.check(); // Gives a more precise message, if the takeover has already reached the site.
             throw ended("another site has its lease");
         }
         signal();
     }
 
     /**
-     * Waits until a record that is safe here may be acknowledged.
+     * Waits until a locally durable record may be acknowledged.
      *
-     * @throws StoreFailedException if that takes too long, or another place has taken over
+     * @throws StoreFailedException if that takes too long, or a standby has taken over
      */
     void awaitAcknowledgeable(long position) {
         backlog.add(position);
@@ -295,7 +295,7 @@ final class Shipping implements ShippingListener {
         return limit == Long.MAX_VALUE || position <= backlog.shipped() || hasArrived() && backlog.lagNanos() < limit;
     }
 
-    /** Before the first shipment of a run, nobody knows how old that is which the site lacks. */
+    /** Before the first shipment of a run, the age of the unshipped records is unknown. */
     private boolean hasArrived() {
         return backlog.shipped() > 0;
     }
@@ -304,7 +304,7 @@ final class Shipping implements ShippingListener {
         return lease == null || lease.isHeld() || resigned;
     }
 
-    /** Gives the lease back, so that the next run need not wait for it. Later calls wait for the site, which is as safe. */
+    /** Releases the lease, so that the next run need not wait for it. Later calls wait for the site instead. */
     void resign() {
         Worker renewing = renewal;
         if (lease != null && renewing != null) {
@@ -314,7 +314,7 @@ final class Shipping implements ShippingListener {
         }
     }
 
-    /** Ships what is safe now, and waits for that while the site answers. Whether it was done. */
+    /** Ships the durable records, and waits while the site responds. Returns whether that succeeded. */
     boolean catchUp() {
         return !hangs && await(log.round(), COURTESY_NANOS);
     }
@@ -326,7 +326,7 @@ final class Shipping implements ShippingListener {
         }
     }
 
-    /** Catches up for the last time, also with backups, and deletes at the site what was deleted here. */
+    /** Catches up for the last time, including backups, and deletes the locally deleted files at the site. */
     void settle() {
         if (catchUp()) {
             chores.stream().map(Worker::round).toList().forEach(each -> await(each, COURTESY_NANOS));
@@ -398,7 +398,7 @@ final class Shipping implements ShippingListener {
         }
     }
 
-    /** Throws if the store has ended. */
+    /** Throws if the store has failed. */
     void check() {
         StoreFailedException why = failure;
         if (why != null) {
@@ -415,12 +415,12 @@ final class Shipping implements ShippingListener {
         return store;
     }
 
-    /** The last position that counts as safe, as far as the site goes. */
+    /** Returns the last position that counts as durable with regard to the site. */
     long safe() {
         return settings.maxLossNanos() == 0 ? backlog.shipped() : Long.MAX_VALUE;
     }
 
-    /** Ends the threads, and gives the lease back. */
+    /** Stops the threads, and releases the lease. */
     void stop() {
         closed = true;
         workers.stream().map(Worker::stop).toList().forEach(each -> await(each, hangs ? 0 : COURTESY_NANOS));

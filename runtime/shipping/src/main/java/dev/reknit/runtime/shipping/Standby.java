@@ -26,10 +26,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The second place: keeps a folder up to date with what was shipped, and takes over. Until it has, the folder is marked,
- * and no program opens it for writing. Whatever is interrupted can be repeated, and goes on where it was.
+ * The standby site: keeps a folder up to date with the shipped store, and takes over. Until then the folder is marked,
+ * and no application opens it for writing. An interrupted operation resumes when it is repeated.
  *
- * <p>Methods throw a {@link StoreException} if they cannot do their work. For one thread at a time.
+ * <p>Methods throw a {@link StoreException} if they fail. For one thread at a time.
  *
  * @hidden Internal; not part of the API.
  */
@@ -52,16 +52,16 @@ public final class Standby implements AutoCloseable {
      * A state of the store at the site.
      *
      * @param token of the term that shipped it, or has taken it over
-     * @param position the last of its log
-     * @param time all that was acknowledged before is in it; by the clock of the first place
-     * @param bytes what its files have
+     * @param position the last position of its log
+     * @param time it has every call acknowledged before, by the primary's clock
+     * @param bytes the size of its files
      */
     public record Shipment(long token, long position, Instant time, long bytes) {}
 
     /**
-     * Stands by a site, and closes it with itself.
+     * Creates a standby for a site, which is closed with it.
      *
-     * @param loader where the drivers of a quorum's databases are found; null for the runtime's
+     * @param loader finds the drivers of a quorum's databases; null for the runtime's
      */
     public Standby(Site site, @Nullable ClassLoader loader) {
         this.site = site;
@@ -72,9 +72,9 @@ public final class Standby implements AutoCloseable {
     }
 
     /**
-     * Names the quorum whose lease a take-over needs, in place of the one that the first place has named.
+     * Overrides the quorum that the primary has named, whose lease a takeover needs.
      *
-     * @param members with commas between; empty to do without one that is lost
+     * @param members separated by commas; empty to do without a lost quorum
      */
     public void useQuorum(String members) {
         quorum = members;
@@ -132,7 +132,7 @@ public final class Standby implements AutoCloseable {
     }
 
     /**
-     * The same for the backups of the store.
+     * Brings a folder up to date with the shipped backups of the store.
      *
      * @return false if none were shipped
      */
@@ -155,9 +155,10 @@ public final class Standby implements AutoCloseable {
     }
 
     /**
-     * Takes over: afterwards the folder is the store, and nothing that the first place ships counts any more.
+     * Takes over: afterwards the folder is the store, and further shipments of the former primary are ignored.
      *
-     * @param check throws if the store in a folder is damaged; asked before the first place is shut out, and again if more came
+     * @param check throws if the store in a folder is damaged; called before the primary is fenced, and again if more
+     *     data has arrived
      */
     public Shipment takeOver(Folder folder, Consumer<Folder> check) {
         return attempt("take over", () -> takeOver(folder, check, () -> shutOut(folder)));
@@ -278,7 +279,10 @@ public final class Standby implements AutoCloseable {
                         .bytes());
     }
 
-    /** Takes the mark of a standby from a folder, so that nothing is fetched into it any more: for backups after a take-over, and for a store whose site is lost. */
+    /**
+     * Removes the standby mark, so that nothing more is fetched into a folder: for backups after a takeover, and for a
+     * store whose site is lost.
+     */
     public static void release(Folder folder) throws IOException {
         if (folder.list().contains(FolderStore.STANDBY)) {
             folder.delete(FolderStore.STANDBY);
@@ -287,10 +291,10 @@ public final class Standby implements AutoCloseable {
     }
 
     /**
-     * Goes the way of a take-over without shutting anybody out: fetches and checks the store, writes to the site, and asks
-     * the quorum. The folder can be opened afterwards, but cannot ship to this site.
+     * Rehearses a takeover without fencing the primary: fetches and checks the store, writes to the site, and asks the
+     * quorum. The folder can be opened afterwards, but cannot ship to this site.
      *
-     * @return with the token that a take-over would have
+     * @return the state, with the token that a takeover would have
      */
     public Shipment rehearse(Folder scratch, Consumer<Folder> check) {
         return attempt("take over", () -> {
@@ -312,7 +316,7 @@ public final class Standby implements AutoCloseable {
         });
     }
 
-    /** Throws if a take-over would refuse a folder, which is not changed. */
+    /** Throws if a takeover would reject a folder. Changes nothing. */
     public void checkUsable(Folder folder) {
         attempt("take over", () -> {
             checkContinued(StandbyMark.in(folder), shipped(store.latest()), folder);
@@ -320,15 +324,15 @@ public final class Standby implements AutoCloseable {
         });
     }
 
-    /** The length of the lease that a take-over has to wait out; zero if there is none. */
+    /** Returns the length of the lease that a takeover has to wait out; zero if there is none. */
     public Duration lease() {
         return attempt("read the term", () -> guard().length());
     }
 
     /**
-     * Up to which position the other place has the log of a store: where it took over, or else how far shipping has come.
+     * Returns the position up to which the site has a store's log: that of the takeover, or else of the last shipment.
      *
-     * @param first the folder of the store at the first place, which may be in use
+     * @param first the folder of the store at the primary site, which may be in use
      */
     public long reach(Folder first) {
         return attempt("read the position of " + first, () -> {

@@ -46,9 +46,9 @@ final class Tenure {
     private ShippingListener listener = () -> {};
 
     /**
-     * Takes up a store that was just opened, without asking the site.
+     * Creates the tenure of a store that was just opened, without contacting the site.
      *
-     * @param position where its log ends
+     * @param position the end of its log
      */
     Tenure(Site site, Folder folder, long position, Terms.Guard guard, Duration heartbeat, Clock clock)
             throws IOException {
@@ -94,7 +94,7 @@ final class Tenure {
         }
         while (true) {
             Term last = check();
-            // A mount that is away looks empty, too, and what is written there stays on the disk of this place.
+            // An unmounted folder looks empty too, and anything written there would stay on the local disk.
             if (last == null && wasThere && site.read(REFILL) == null) {
                 throw new IOException(GONE);
             }
@@ -239,9 +239,10 @@ final class Tenure {
     }
 
     /**
-     * Whether all that was shipped in a term so far is part of each take-over.
+     * Returns whether any takeover includes everything shipped in a term so far.
      *
-     * @return false if the store has to begin another one, since the site was emptied, or an attempt of its own came late
+     * @return false if the store has to begin another term, because the site was emptied or one of its own earlier
+     *     attempts arrived late
      */
     boolean confirm(Term term) throws IOException {
         Term next = terms.readObject(term.token() + 1);

@@ -9,19 +9,18 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write-ahead log: records in the order in which they were appended, numbered from 1 by their position, in segments of one {@link
- * Folder}. What was acknowledged is there after a crash; what is there after a crash is a beginning of what was appended.
+ * A write-ahead log: records numbered from 1 by their position, in the segments of one {@link Folder}. After a crash it
+ * has a prefix of the appended records, including all acknowledged ones.
  *
- * <p>Appending encodes the record into a batch in memory. One thread writes batch after batch, with one force for each, however many
- * threads wait for it (group commit: DeWitt et al., "Implementation Techniques for Main Memory Database Systems", SIGMOD
- * 1984). The file's bytes are taken from the disk before they are needed, so that a force writes data and nothing about
- * the file.
+ * <p>Appending encodes the record into a batch in memory. One thread writes the batches, with one fsync each, however
+ * many threads wait for it (group commit: DeWitt et al., "Implementation Techniques for Main Memory Database Systems",
+ * SIGMOD 1984). Segments are preallocated, so that an fsync writes no metadata.
  *
- * <p>A write or force that fails ends the log for good, since nobody can know what of it is on the disk ({@link
- * DataFile#force}); from then on every call throws {@link StoreFailedException}. Positions rise by one from
- * record to record, but for each orderly closing, which takes one.
+ * <p>A failed write or fsync fails the log permanently, since the state of the disk is then unknown
+ * ({@link DataFile#force}); every later call throws {@link StoreFailedException}. Positions are consecutive, except
+ * that each clean close takes one.
  *
- * <p>Safe for use by several threads. An interrupt changes nothing: a thread that waits goes on waiting, with its interrupt kept.
+ * <p>Thread-safe. Waiting is not interruptible; the interrupt flag is preserved.
  *
  * @hidden Internal; not part of the API.
  */
@@ -42,7 +41,7 @@ public final class Log implements AutoCloseable {
     private final JournalBounds bounds;
     private final @Nullable Flaw torn;
 
-    /** The first positions of all segments. Pruning and reading go through it under the lock of this object. */
+    /** The first positions of all segments. Pruning and erasure change the files under the lock of this object. */
     private final ConcurrentSkipListSet<Long> firsts = new ConcurrentSkipListSet<>();
 
     private Log(
@@ -98,7 +97,7 @@ public final class Log implements AutoCloseable {
         thread.start();
     }
 
-    /** As {@link #open(Folder, LogSettings, long, RecordReader)} with nobody to read, wherever the log begins. */
+    /** As {@link #open(Folder, LogSettings, long, RecordReader)}, without a reader, wherever the log begins. */
     public static Log open(Folder folder, LogSettings settings) {
         return open(folder, settings, 0, Reading.NOTHING, IoThread.executor());
     }
@@ -113,25 +112,26 @@ public final class Log implements AutoCloseable {
     }
 
     /**
-     * Opens the log in a folder, or begins one there. Every record is checked, a torn end is cut off and {@linkplain #torn() told}.
+     * Opens the log in a folder, or creates one. Verifies every record, and truncates and {@linkplain #torn() reports}
+     * a torn tail.
      *
-     * @param folder is used from now on until the log is closed, and not closed by it
-     * @param from the first position that is to be read; 0 for wherever the log begins
-     * @param reader is given the records from there on, on the calling thread
-     * @throws StoreCorruptException if there is damage that no crash explains, or the log does not reach from {@code from}
-     *     on; nothing has been changed
+     * @param folder is used until the log is closed, and is not closed by it
+     * @param from the first position to read; 0 for wherever the log begins
+     * @param reader receives the records from there on, on the calling thread
+     * @throws StoreCorruptException if there is damage that no crash explains, or the log begins after {@code from};
+     *     nothing has been changed
      * @throws StoreException if the folder cannot be read or written
      */
     public static Log open(Folder folder, LogSettings settings, long from, RecordReader reader) {
         return open(folder, settings, from, new Reading(from, reader, StoreEncryption.NONE), IoThread.executor());
     }
 
-    /** The same, with what it is encrypted with, and who prepares segments. */
+    /** Opens the log with the given encryption, and an executor that preallocates segments. */
     static Log open(Folder folder, LogSettings settings, long from, Reading reading, Executor preparation) {
         return open(folder, settings, from, reading, preparation, settings.segmentBytes());
     }
 
-    /** The same, with another size for the first segment of a new log. */
+    /** Opens the log; a new one gets a first segment of the given size. */
     static Log open(
             Folder folder,
             LogSettings settings,
@@ -153,7 +153,9 @@ public final class Log implements AutoCloseable {
         }
     }
 
-    /** As {@link #append(int, RecordWriter, Durability)}, with what remains in a buffer, which is not changed. */
+    /**
+     * As {@link #append(int, RecordWriter, Durability)}, with the remaining bytes of a buffer, which is not changed.
+     */
     public long append(int type, ByteBuffer data, Durability durability) {
         int position = data.position();
         try {
@@ -164,15 +166,15 @@ public final class Log implements AutoCloseable {
     }
 
     /**
-     * Appends a record, and unless it is {@link Durability#ASYNC}, waits until it is safe. Waits, too, while more
-     * than {@link LogSettings#batchBytes} are to be written.
+     * Appends a record and, unless it is {@link Durability#ASYNC}, waits until it is durable. Also waits while more
+     * than {@link LogSettings#batchBytes} are pending.
      *
      * @param type of the record, for the reader, 1 to 254
-     * @param data writes the record's data; what it throws reaches the caller, and nothing is appended
+     * @param data writes the record's data; if it throws, the exception reaches the caller and nothing is appended
      * @return the record's position
-     * @throws IllegalArgumentException if the type is out of range or the data is longer than {@link
-     *     LogSettings#maxRecordBytes}; nothing is appended
-     * @throws StoreFailedException if the log has ended; whether the record will be there is then unknown if it was appended
+     * @throws IllegalArgumentException if the type is out of range or the data is longer than
+     *     {@link LogSettings#maxRecordBytes}; nothing is appended
+     * @throws StoreFailedException if the log has failed; an appended record may or may not be durable
      * @throws StoreException if the log is closed
      */
     public long append(int type, RecordWriter data, Durability durability) {
@@ -194,13 +196,12 @@ public final class Log implements AutoCloseable {
     }
 
     /**
-     * Waits until a record is safe.
+     * Waits until a record is durable.
      *
-     * @param position one that {@link #append} has returned
-     * @param durability how soon it is forced, as if it had been appended so; with {@link Durability#ASYNC}, whenever it is forced
-     *     anyway
+     * @param position a result of {@link #append}
+     * @param durability how soon to fsync it; {@link Durability#ASYNC} waits for the regular fsync
      * @throws IllegalArgumentException if nothing has been appended there
-     * @throws StoreFailedException if the log has ended before
+     * @throws StoreFailedException if the log fails first
      */
     public void awaitDurable(long position, Durability durability) {
         if (waiters.safe() < position) {
@@ -249,12 +250,12 @@ public final class Log implements AutoCloseable {
         }
     }
 
-    /** The most data that a record can have, in bytes. */
+    /** Returns the maximum size of a record's data, in bytes. */
     public int maxRecordBytes() {
         return settings.maxRecordBytes() - secrets.overhead();
     }
 
-    /** The position of the last record that is safe; 0 if there is none. All before it are safe, too. */
+    /** Returns the position up to which all records are durable; 0 if there is none. */
     public long durable() {
         return waiters.safe();
     }
@@ -264,17 +265,17 @@ public final class Log implements AutoCloseable {
         return firsts.first();
     }
 
-    /** What was cut off when the log was opened; null if nothing was. */
+    /** Returns the torn write that was truncated when the log was opened; null if there was none. */
     public @Nullable Flaw torn() {
         return torn;
     }
 
     /**
-     * Reads the records that are safe now.
+     * Reads the records that are durable now.
      *
      * @param from the first position, {@link #first()} or later
      * @throws IllegalArgumentException if the record has been pruned
-     * @throws StoreCorruptException if a record is not there any more
+     * @throws StoreCorruptException if a record is missing
      * @throws StoreException if a file cannot be read
      */
     public void read(long from, RecordReader reader) {
@@ -282,9 +283,9 @@ public final class Log implements AutoCloseable {
     }
 
     /**
-     * Deletes segments whose records all come before a position, oldest first. Whoever is reading them may fail.
+     * Deletes the segments whose records all precede a position, oldest first. Concurrent readers of them may fail.
      *
-     * @throws StoreException if one cannot be deleted; the log works on
+     * @throws StoreException if one cannot be deleted; the log stays usable
      */
     public synchronized void prune(long before) {
         try {
@@ -297,7 +298,7 @@ public final class Log implements AutoCloseable {
             for (long first : firsts.headSet(kept)) {
                 access.deleteSegment(first);
                 firsts.remove(first);
-                folder.sync(); // A later one that is gone while this one is back would look like damage.
+                folder.sync(); // If a crash undid this deletion but not the next, the gap would be damage.
             }
         } catch (IOException e) {
             throw new StoreException("Cannot prune the journal in " + folder + ": " + Advice.on(e) + ".", e);
@@ -305,9 +306,10 @@ public final class Log implements AutoCloseable {
     }
 
     /**
-     * Erases records that are safe when it is called. As {@link Store#erase}.
+     * Erases records that are durable at the time of the call. As {@link Store#erase}.
      *
-     * @throws StoreException if a segment cannot be written anew; what was not erased yet is as it was, and the log works on
+     * @throws StoreException if a segment cannot be rewritten; the remaining records are unchanged, and the log stays
+     *     usable
      */
     public synchronized void erase(RecordEraser eraser) {
         writer.turn();
@@ -327,12 +329,12 @@ public final class Log implements AutoCloseable {
         }
     }
 
-    /** A snapshot that was deleted must not be back without the part of the log that it needs. */
+    /** A crash must not bring back a deleted snapshot, or the former bounds, without the segments that they need. */
     private void makeDeletionsSafe() throws IOException {
         folder.sync();
     }
 
-    /** Why the log has ended; null if it works, or was closed. */
+    /** Returns why the log has failed; null if it works or was closed. */
     public @Nullable StoreFailedException failure() {
         return writer.failure();
     }
@@ -344,7 +346,7 @@ public final class Log implements AutoCloseable {
                 : new StoreFailedException("" + failure.getMessage(), failure.getCause());
     }
 
-    /** Writes what has been appended and ends the log; does nothing the second time, or if the log has failed. */
+    /** Writes the pending records and closes the log. Idempotent; writes nothing if the log has failed. */
     @Override
     public void close() {
         if (written instanceof ResumingFolder resuming) {

@@ -10,9 +10,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one that writes: takes all that is waiting, writes it, forces it, and only then acknowledges it. One batch is under way at
- * a time; {@link Frame} tells why recovery relies on that. The next segment is made ready, by another thread, once this one is
- * half full.
+ * The writer thread: takes the pending batch, writes and fsyncs it, and only then acknowledges it. One batch is in
+ * flight at a time; {@link Frame} explains why recovery relies on that. Another thread preallocates the next segment
+ * once the current one is half full.
  */
 final class LogWriter implements Runnable {
     private final Folder folder;
@@ -25,7 +25,7 @@ final class LogWriter implements Runnable {
     private final Executor preparation;
     private final BiConsumer<Long, SegmentOffsets> born;
 
-    /** That of who opened the log. */
+    /** The environment of the thread that opened the log. */
     private final Environment environment = Environment.current();
 
     private final Runnable rousing = this::rouse;
@@ -46,8 +46,8 @@ final class LogWriter implements Runnable {
     /**
      * Creates the writer.
      *
-     * @param preparation where segments are made ready
-     * @param born is told the first number of each new segment
+     * @param preparation preallocates segments
+     * @param born receives the first position of each new segment
      */
     LogWriter(
             Folder folder,
@@ -120,7 +120,7 @@ final class LogWriter implements Runnable {
         return tail != null && tail.position() >= position ? tail : null;
     }
 
-    /** Usually one write and one force; another for each segment that the batch goes over into. */
+    /** Usually takes one write and one fsync, and another for each further segment that the batch needs. */
     private void commit(Batch batch) throws IOException {
         batch.beginWriting();
         while (!batch.isWritten()) {
@@ -138,14 +138,14 @@ final class LogWriter implements Runnable {
         }
     }
 
-    /** A segment without records has the name that the next one would get. */
+    /** An empty segment is kept, since the next one would get the same name. */
     private boolean takeTurning() {
         boolean is = turning && segment.end() > FileHeader.BYTES;
         turning = false;
         return is;
     }
 
-    /** Has the next batch begin a new segment; what is safe by now is in those before, which are not written to any more. */
+    /** Makes the next batch begin a new segment, so that all records durable by now are in closed segments. */
     void turn() {
         turning = true;
     }
@@ -202,7 +202,7 @@ final class LogWriter implements Runnable {
         return made;
     }
 
-    /** What was missing when it was to be made ready may be there by now. */
+    /** Repeats a failed preallocation once, since disk space may have been freed meanwhile. */
     private DataFile nextFile() throws IOException {
         CompletableFuture<DataFile> next = prepared == null ? prepare() : prepared;
         boolean isFirstAttempt = prepared == null;
@@ -229,7 +229,7 @@ final class LogWriter implements Runnable {
         }
     }
 
-    /** Ends the log. A remote folder calls this from any thread. */
+    /** Fails the log. A remote folder calls this from any thread. */
     void fail(Throwable cause) {
         String message = folder instanceof ResumingFolder
                 ? "The store in " + folder + " has failed, and rejects writes: " + Advice.on(cause) + "."
@@ -255,7 +255,7 @@ final class LogWriter implements Runnable {
         }
     }
 
-    /** Why nothing is written any more; null if the log works or was closed. */
+    /** Returns why the log has failed; null if it works or was closed. */
     @Nullable
     StoreFailedException failure() {
         return failure;

@@ -13,21 +13,21 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Copies a store that may be in use, without its lock and without disturbing it. Whoever has it open creates and deletes files meanwhile, so it
- * is copied in passes, each of which copies what the one before did not have, until no checkpoint came or went during a pass. Then all that was
- * acknowledged when the copying began is in the copy.
+ * Copies a store that may be in use, without taking its lock. Its owner creates and deletes files meanwhile, so the
+ * copy is made in incremental passes, until no checkpoint is added or deleted during one. The copy then has every
+ * record that was acknowledged when it began.
  *
- * <p>Segments get their headers last. So a copy that was not finished is damaged for everybody who looks at it.
+ * <p>Segments get their headers last, so every reader rejects an unfinished copy as damaged.
  *
  * @hidden Internal; not part of the API.
  */
 public final class StoreCopy {
     private static final int CHUNK = 1 << 20;
 
-    /** Each takes as long as copying what is new; the last one has to be quicker than the store's next checkpoint. */
+    /** Each pass copies only new data; the last one has to end before the store's next checkpoint. */
     private static final int MOST_PASSES = 500;
 
-    /** What is being written may look like damage; real damage looks the same each time. */
+    /** A write in progress may look like damage; real damage is the same in each scan. */
     private static final int LOOKS = 5;
 
     private static final long BETWEEN_LOOKS_NANOS = 20_000_000;
@@ -48,12 +48,13 @@ public final class StoreCopy {
     }
 
     /**
-     * Copies a store. What is encrypted stays so, and needs the same keys.
+     * Copies a store. An encrypted store stays encrypted, and needs the same keys.
      *
      * @param from is not changed
      * @param to an empty folder
-     * @throws StoreCorruptException if the log is damaged; the copy is not finished
-     * @throws StoreException if a file cannot be read or written, or checkpoints come and go faster than they can be copied; the copy is not finished
+     * @throws StoreCorruptException if the log is damaged; the copy is unfinished
+     * @throws StoreException if a file cannot be read or written, or checkpoints are replaced faster than they can be
+     *     copied; the copy is unfinished
      */
     public static void make(Folder from, Folder to) {
         try {
@@ -77,7 +78,10 @@ public final class StoreCopy {
         }
     }
 
-    /** Copies what is new; whether the copy is of one moment. Checkpoints are listed first, since the log reaches as far as any of them. */
+    /**
+     * Copies new data, and returns whether the copy is consistent. Lists the checkpoints first, so that the copied log
+     * reaches all of them.
+     */
     private boolean pass() throws IOException {
         List<Long> checkpoints = Snapshots.numbers(from);
         List<Long> firsts = Segments.in(from);
@@ -131,7 +135,7 @@ public final class StoreCopy {
         }
     }
 
-    /** Behind the last record that is there. What comes after it is being written, or was torn by a crash. */
+    /** Returns the offset after the last valid record. Later bytes are being written, or were torn by a crash. */
     private long lastEnd(long first) throws IOException {
         return last(from, first).end();
     }
@@ -151,7 +155,7 @@ public final class StoreCopy {
         return scan;
     }
 
-    /** Deletes what the store had when the copying began, and has no more. */
+    /** Deletes from the copy the files that the store has deleted since the copy began. */
     private boolean hasOnly(List<Long> checkpoints, List<Long> firsts) throws IOException {
         for (long each : Snapshots.numbers(to)) {
             if (!checkpoints.contains(each)) {

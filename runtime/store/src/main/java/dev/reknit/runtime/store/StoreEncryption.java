@@ -9,11 +9,11 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store encrypts with, if it does. Each file has a key of its own, derived from the one that its header names: HMAC-SHA256 as
- * a pseudo-random function of the file's kind, id and number (NIST SP 800-108r1, section 4). So few records are encrypted with
- * one key, and nothing that is cut out of one file can be read in another. Immutable.
+ * The encryption of a store, if any. Each file has its own key, derived from the master key that its header names, with
+ * HMAC-SHA256 over the file's kind, id and number (NIST SP 800-108r1, section 4). So each key encrypts few records, and
+ * a record that is moved to another file cannot be decrypted. Immutable.
  *
- * @param keys null for none
+ * @param keys null for no encryption
  */
 record StoreEncryption(@Nullable KeyProvider keys) {
     /** Nothing is encrypted, and nothing that is can be read. */
@@ -58,7 +58,7 @@ record StoreEncryption(@Nullable KeyProvider keys) {
         return key.isEmpty() ? plain : plain.with(key, check(plain, key(plain, key)));
     }
 
-    /** The same for a file with an id drawn at random. */
+    /** Returns the header of a new file with a random id. */
     FileHeader header(FileHeader.Kind kind, long number, long extent) {
         return header(kind, randomId(), number, extent);
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.zip.DataFormatException;
 import org.jspecify.annotations.Nullable;
 
-/** Compression by zstd-jni, where a program has that, as the command line does. It is several times as fast as zlib. */
+/** Compression by zstd-jni, if that is on the class path, as in the command line. Several times as fast as zlib. */
 final class Zstandard {
     private static final int LEVEL = 1;
 
@@ -33,7 +33,7 @@ final class Zstandard {
         return MISSING == null;
     }
 
-    /** Gives the data compressed, behind room for so many bytes. */
+    /** Returns the compressed data, after {@code room} unused bytes. */
     static byte[] compress(byte[] data, int room) {
         return Library.compress(data, room);
     }
