@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps locks and leaders in a database, as {@code docs/locks.md} says.
+ * Opens lock stores in a database; see {@code docs/locks.md}.
  *
  * @hidden Internal; not part of the API.
  */

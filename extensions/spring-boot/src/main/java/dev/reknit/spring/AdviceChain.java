@@ -98,7 +98,7 @@ final class AdviceChain extends ReflectiveMethodInvocation {
                     perAttempt.add(each);
                 }
             } else if (each instanceof CacheInterceptor && unknown <= 1) {
-                perCall.add(each); // Only past the transaction: a hit must not skip an aspect.
+                perCall.add(each); // Caching moves only past the transaction: a hit must not skip an aspect.
             } else {
                 perAttempt.add(each);
                 unknown++;

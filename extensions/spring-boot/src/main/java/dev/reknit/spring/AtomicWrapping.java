@@ -56,7 +56,7 @@ final class AtomicWrapping implements BeanPostProcessor, BeanFactoryInitializer<
         wrappers.forEach(registry::retire);
     }
 
-    /** Creates it before the other beans, because the recovery of a durable one may have to ask the database. */
+    /** Creates the data source before other beans, because the recovery of a durable bean may have to ask the database. */
     @Override
     public void initialize(ListableBeanFactory factory) {
         List<String> names = primary();

@@ -42,7 +42,7 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
     private final Runnable activateSettings;
     private final Host host = Host.open();
 
-    /** False if code that precedes the application has opened a store, which it may also use afterwards. */
+    /** False if other code opened a store before the application started, and so may still use it afterwards. */
     private final boolean ownsStores;
 
     ContextLifecycle(ConfigurableApplicationContext context, @Nullable TestStores test, Runnable activateSettings) {

@@ -12,23 +12,23 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * What may be told over HTTP of the runtime's views. Numbers, states and the names that stand in the program are. Any other
- * text is hidden, such as where a store is or what an instance calls itself: it may have a password, a host or a customer.
+ * Redacts the runtime's views for HTTP. Numbers, states and names from the source code are shown. Any other string, such
+ * as a store's location or a pool member's name, may contain a password, a host or a customer, and is hidden.
  */
 final class Disclosure {
     private static final String HIDDEN = "******";
-    private static final Set<String> OF_PROGRAM = Set.of(
+    private static final Set<String> FROM_SOURCE = Set.of(
             "name", "type", "method", "field", "store", "state", "role", "strategy", "attribute", "value", "from");
 
-    /** What follows the name of a breaker for each key; not the brackets of an array among the parameters. */
+    /** Matches the key after the name of a per-key breaker, but not the brackets of an array parameter. */
     private static final Pattern KEY = Pattern.compile("\\[(?!](?:\\[])*[,)]).*", Pattern.DOTALL);
 
     private Disclosure() {}
 
     /**
-     * The components of a view by their names.
+     * Returns the components of a view, by name.
      *
-     * @param all whether nothing is hidden
+     * @param all whether to show all values
      */
     static Map<String, @Nullable Object> of(Record view, boolean all) {
         Map<String, @Nullable Object> shown = new LinkedHashMap<>();
@@ -53,23 +53,23 @@ final class Disclosure {
         if (all || !(value instanceof String text)) {
             return value;
         }
-        if (view instanceof PoolView.Member || !OF_PROGRAM.contains(component)) {
+        if (view instanceof PoolView.Member || !FROM_SOURCE.contains(component)) {
             return HIDDEN;
         }
         return !component.equals("name") ? text : view instanceof StoreView ? store(text) : breaker(text);
     }
 
-    /** The name of a breaker without its key. */
+    /** Returns the name of a breaker without its key. */
     static String breaker(String name) {
         return KEY.matcher(name).replaceFirst("");
     }
 
-    /** Whether an operator means a breaker, who may leave out its key and its parameters. */
-    static boolean means(String asked, String breaker) {
+    /** Returns whether a name selects a breaker. It may omit the breaker's key and parameters. */
+    static boolean selects(String asked, String breaker) {
         return breaker(breaker).equals(asked) || breaker(breaker).startsWith(asked + "(");
     }
 
-    /** The name of a store without the object, of which each has its own in a shared one. */
+    /** Returns the name of a store without the object's identity, which a shared store appends. */
     static String store(String name) {
         return name.split("/", 2)[0];
     }

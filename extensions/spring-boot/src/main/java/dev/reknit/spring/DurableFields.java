@@ -78,7 +78,7 @@ record DurableFields(ConfigurableListableBeanFactory beans) {
                 && !isSingleton(value);
     }
 
-    /** Finds those that no post-processor has seen: registered instances, mocks, and early references in a cycle. */
+    /** Finds the beans that no post-processor has seen: registered instances, mocks, and early references in a cycle. */
     private boolean isSingleton(Object value) {
         return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, value.getClass(), false, false))
                 .anyMatch(each ->

@@ -24,7 +24,7 @@ record HealthReport(boolean down, Map<String, Object> details) {
         List<CircuitBreakers.Control> all =
                 CircuitBreakers.of(Environment.current()).all();
         List<String> unknown = needed.stream()
-                .filter(name -> all.stream().noneMatch(each -> Disclosure.means(name, each.name())))
+                .filter(name -> all.stream().noneMatch(each -> Disclosure.selects(name, each.name())))
                 .toList();
         if (!unknown.isEmpty()) {
             details.put("breakersNeverCalled", unknown);
@@ -68,14 +68,14 @@ record HealthReport(boolean down, Map<String, Object> details) {
         return stores(Catalogue.CLUSTER_READY, value -> value == 0);
     }
 
-    /** Not once it allows a trial: an application that is down gets no call by which it could close. */
+    /** False once a trial is allowed: an application that is down gets no call that could close the breaker. */
     private static boolean takesDown(CircuitBreakers.Control breaker, List<String> needed) {
         return (breaker.state() == BreakerState.FORCED_OPEN
                         || !breaker.untilHalfOpen().isZero())
-                && needed.stream().anyMatch(each -> Disclosure.means(each, breaker.name()));
+                && needed.stream().anyMatch(each -> Disclosure.selects(each, breaker.name()));
     }
 
-    /** The stores of which a gauge has a bad value. */
+    /** Returns the stores for which a gauge has a bad value. */
     private static List<String> stores(MeterType gauge, LongPredicate bad) {
         return Environment.system().metrics().meters().stream()
                 .filter(each -> each.type().equals(gauge) && bad.test(each.value()))

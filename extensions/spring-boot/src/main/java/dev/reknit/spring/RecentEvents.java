@@ -10,7 +10,7 @@ import java.util.List;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 
-/** Keeps the latest events. Those that only matter when one looks for something are left out. Safe for use by several threads. */
+/** Buffers the latest events, except those that serve only for debugging. Thread-safe. */
 final class RecentEvents implements OccurrenceListener, InitializingBean, DisposableBean {
     private final int size;
     private final Deque<Occurrence> latest = new ArrayDeque<>();
@@ -36,7 +36,7 @@ final class RecentEvents implements OccurrenceListener, InitializingBean, Dispos
         }
     }
 
-    /** Those that there are now, the oldest first. */
+    /** Returns the buffered events, oldest first. */
     List<Occurrence> all() {
         synchronized (latest) {
             return List.copyOf(latest);

@@ -16,7 +16,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
-/** Endpoints and health, if the application has Spring Boot's actuator. */
+/** Provides endpoints and health if the application has Spring Boot's actuator. */
 @AutoConfiguration(after = ReknitAutoConfiguration.class)
 public class ReknitActuatorAutoConfiguration {
 
@@ -42,7 +42,7 @@ public class ReknitActuatorAutoConfiguration {
             return new ReknitEventsEndpoint(events, seesAll(environment, "reknitevents"));
         }
 
-        /** By {@code show-values} and {@code roles}, as for Spring's own endpoints. */
+        /** Decides who sees hidden values, by {@code show-values} and {@code roles}, as Spring's own endpoints do. */
         private static Predicate<SecurityContext> seesAll(Environment environment, String endpoint) {
             Binder binder = Binder.get(environment);
             String prefix = "management.endpoint." + endpoint;

@@ -40,7 +40,7 @@ public final class ReknitApplication
 
     private static final String CHANGED = "org.springframework.cloud.context.environment.EnvironmentChangeEvent";
 
-    /** The last one applies. Also the lock for the settings and tests of each. */
+    /** The running applications; the last one applies. Also guards the settings and tests of each. */
     private static final Deque<ReknitApplication> ALIVE = new ArrayDeque<>();
 
     private final ConfigurableApplicationContext context;
@@ -166,7 +166,7 @@ public final class ReknitApplication
         return running;
     }
 
-    /** Before servers and listeners. */
+    /** Starts before servers and listeners. */
     @Override
     public int getPhase() {
         return Integer.MIN_VALUE;

@@ -40,7 +40,7 @@ public class ReknitCloudAutoConfiguration {
         return factory;
     }
 
-    /** With {@code reknit-reactor}. */
+    /** The reactive factory, which needs {@code reknit-reactor}. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(Publishers.class)
     static class Reactive {

@@ -90,7 +90,7 @@ public final class ReknitEndpoint {
             default -> throw refused("state: allowed are FORCED_OPEN, FORCED_CLOSED, DISABLED, RESET.");
         };
         List<Control> overKeys = CircuitBreakers.of(Environment.current()).overAllKeys().stream()
-                .filter(each -> Disclosure.means(name, each.name()))
+                .filter(each -> Disclosure.selects(name, each.name()))
                 .toList();
         List<Control> found = new ArrayList<>(overKeys);
         boolean reset = state.equalsIgnoreCase("RESET");
@@ -123,10 +123,10 @@ public final class ReknitEndpoint {
                 "objects", found.stream().mapToInt(Checkpoints::checkpointAll).sum());
     }
 
-    /** A name without a key means the breakers of all keys. */
+    /** A name without a key selects the breakers of all keys. */
     private static List<Control> breakers(String name, boolean byKey) {
         return CircuitBreakers.of(Environment.current()).all().stream()
-                .filter(each -> (byKey && each.name().equals(name)) || Disclosure.means(name, each.name()))
+                .filter(each -> (byKey && each.name().equals(name)) || Disclosure.selects(name, each.name()))
                 .toList();
     }
 

@@ -17,8 +17,8 @@ import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 
 /**
- * The latest events. Texts that may come from users or have secrets in them, such as the messages of failures, are hidden unless {@code
- * management.endpoint.reknitevents.show-values} says otherwise.
+ * Shows the latest events. Strings that may contain user data or secrets, such as exception messages, are hidden unless
+ * {@code management.endpoint.reknitevents.show-values} is set.
  */
 @Endpoint(id = "reknitevents", defaultAccess = Access.READ_ONLY)
 public final class ReknitEventsEndpoint {
@@ -47,11 +47,11 @@ public final class ReknitEventsEndpoint {
             Map<String, @Nullable Object> values) {}
 
     /**
-     * The latest events, the oldest first.
+     * Returns the latest events, oldest first.
      *
      * @param topic such as {@code retry}; null for all
-     * @param method the method as the log or a meter shows it, or the beginning; null for all
-     * @param since none before this moment; null for all
+     * @param method a prefix of the method as the log or a meter shows it; null for all
+     * @param since the earliest time; null for all
      */
     public Map<String, List<Shown>> events(
             SecurityContext security, @Nullable String topic, @Nullable String method, @Nullable Instant since) {
@@ -104,7 +104,7 @@ public final class ReknitEventsEndpoint {
                 values);
     }
 
-    /** Why a retry gave up or a breaker changed, unless that quotes a failure. */
+    /** Returns whether a field says why a retry gave up or a breaker changed, without quoting an exception. */
     private static boolean isOwnReason(Event event, String name, @Nullable Object value) {
         return name.equals("reason")
                 && List.of("retry", "circuitbreaker").contains(event.topic())

@@ -12,7 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 
-/** Metrics, if the application has a registry of Micrometer. */
+/** Registers the meters if the application has a Micrometer registry. */
 @AutoConfiguration(
         after = ReknitAutoConfiguration.class,
         afterName = {

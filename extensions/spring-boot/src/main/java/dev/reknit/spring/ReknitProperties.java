@@ -7,13 +7,13 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What the starter itself is told. All else under {@code reknit} goes to the runtime, see {@link SpringSettings}.
+ * The starter's own properties. {@link SpringSettings} passes all others under {@code reknit} to the runtime.
  *
  * @param metrics for {@code reknit-micrometer}
  * @param tracing which calls have spans
- * @param events what the endpoint {@code reknitevents} keeps
- * @param weaving what is looked at when the application starts
- * @param health what makes the application {@code DOWN}
+ * @param events the buffer of the endpoint {@code reknitevents}
+ * @param weaving the check for unwoven beans at startup
+ * @param health the conditions that make the application {@code DOWN}
  * @param transactions which transactions guarded methods have
  * @hidden Internal; not part of the API.
  */
@@ -29,7 +29,7 @@ public record ReknitProperties(
     /**
      * Metrics.
      *
-     * @param enabled whether there are any
+     * @param enabled whether meters are registered
      * @param successes whether calls that succeed at once are counted, and times measured
      * @param tags are added to each meter
      */
@@ -51,14 +51,14 @@ public record ReknitProperties(
     /**
      * Recent events.
      *
-     * @param size how many are kept
+     * @param size the number of events that are kept
      */
     public record Events(@DefaultValue("200") int size) {}
 
     /**
-     * Beans with annotations that nobody wove.
+     * The check for annotated beans that are not woven.
      *
-     * @param check what is done about them
+     * @param check the reaction to them
      */
     public record Weaving(@DefaultValue("warn") Check check) {}
 
@@ -69,13 +69,13 @@ public record ReknitProperties(
      */
     public record Health(@DefaultValue List<String> breakers) {}
 
-    /** What is done about beans that nobody wove. */
+    /** The reaction to annotated beans that are not woven. */
     public enum Check {
-        /** They are named in the log; a durable one stops the start. */
+        /** They are logged; a durable one fails the start. */
         WARN,
         /** The application does not start. */
         FAIL,
-        /** Nothing. */
+        /** No check. */
         OFF
     }
 

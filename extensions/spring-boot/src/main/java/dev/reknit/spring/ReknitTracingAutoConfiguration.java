@@ -21,7 +21,7 @@ import org.springframework.context.annotation.Lazy;
 @AutoConfiguration(after = ReknitAutoConfiguration.class)
 @ConditionalOnProperty(name = "reknit.tracing.enabled", matchIfMissing = true)
 public class ReknitTracingAutoConfiguration {
-    /** Spans and events with {@code reknit-opentelemetry}; metrics, unless Micrometer has them. */
+    /** With {@code reknit-opentelemetry}: exports spans and events, and also metrics unless Micrometer has them. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(ReknitTelemetry.class)
     static class ByOpenTelemetry {
@@ -43,7 +43,7 @@ public class ReknitTracingAutoConfiguration {
         }
     }
 
-    /** Otherwise spans by Micrometer Tracing. */
+    /** Otherwise exports spans through Micrometer Tracing. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(Tracer.class)
     static class ByMicrometer {

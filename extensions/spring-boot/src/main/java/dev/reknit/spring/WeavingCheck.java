@@ -143,7 +143,7 @@ final class WeavingCheck implements SmartInitializingSingleton {
         }
     }
 
-    /** By annotations wherever they stand: on supertypes, or on other annotations. */
+    /** Also considers inherited annotations and meta-annotations. */
     private static boolean needsWeaving(Method method) {
         Declared declared = Declared.of(method);
         return (declared.isGuarded() && !declared.isWoven())

@@ -11,10 +11,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.UUID;
 
 /**
- * Who holds a lease.
+ * The holder of a lease.
  *
- * @param words for people; empty for nobody
- * @param process for other processes: what tells the machine, the number of the process there, the copy of this class, and the one time that it took the lease
+ * @param words a description for messages; empty if there is no holder
+ * @param process the ids of the machine, the process, the loaded copy of this class and this acquisition
  */
 public record Holder(String words, String process) {
     private static final String HERE = UUID.randomUUID().toString();
@@ -22,7 +22,7 @@ public record Holder(String words, String process) {
     private static final String SELF = describe();
     private static final int PARTS = 4;
 
-    /** This process, as it takes something once. */
+    /** Returns a holder for one acquisition by this process. */
     public static Holder ofThisProcess() {
         String process = MACHINE + " " + ProcessHandle.current().pid() + " " + HERE + " " + UUID.randomUUID();
         return new Holder(SELF, process);
@@ -42,7 +42,8 @@ public record Holder(String words, String process) {
         }
     }
 
-    /** Two processes that say the same here see each other. Where a system does not tell that, none is looked for. */
+    /** Identifies the boot and the PID namespace, within which processes see each other. Elsewhere than on Linux, the
+     * result is unique, so no process is ever taken for gone. */
     private static String machine() {
         try {
             String boot =
@@ -53,12 +54,12 @@ public record Holder(String words, String process) {
         }
     }
 
-    /** Whether this very program is it. */
+    /** Returns whether the holder is this process. */
     public boolean isHere() {
         return process.contains(" " + HERE + " ");
     }
 
-    /** Whether both stand for the same acquisition. A holder may append to its {@code process} later. */
+    /** Returns whether both stand for the same acquisition. A holder may append to its {@code process} later. */
     public boolean is(Holder acquired) {
         return process.startsWith(acquired.process);
     }
@@ -68,7 +69,7 @@ public record Holder(String words, String process) {
         return new Holder(words, process + " lasting");
     }
 
-    /** Whether it is a process of this machine that has certainly ended. In any doubt, its lease has to expire. */
+    /** Returns whether the holder ran on this machine and has certainly exited. Otherwise its lease has to expire. */
     public boolean isGone() {
         String[] parts = process.split(" ");
         return parts.length == PARTS && parts[0].equals(MACHINE) && hasEnded(Path.of("/proc"), parts[1]);

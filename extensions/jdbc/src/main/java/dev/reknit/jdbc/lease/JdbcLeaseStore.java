@@ -18,7 +18,7 @@ public final class JdbcLeaseStore implements LeaseStore {
     /** The time that a request gets even if its caller does not want to wait for the lock. */
     private static final long MIN_TIMEOUT_MILLIS = 1_000;
 
-    /** The same before the driver is loaded and the table exists. */
+    /** The timeout until the first success, which may have to load the driver and create the table. */
     private static final long FIRST_TIMEOUT_MILLIS = 10_000;
 
     private static final long MAX_TIMEOUT_MILLIS = 5_000;

@@ -30,9 +30,10 @@ public record Leases(Database database) {
     /** How long the next process waits for one that has exited cleanly, but without closing its stores. */
     public static final long LAST_MILLIS = 1_500;
 
+    /** The timeout for releasing a lease. */
     public static final long RELEASE_MILLIS = 3_000;
 
-    /** Begins the names of locks and leaders, whose tokens {@linkplain LeaseStore#nextToken follow the clock}. */
+    /** The prefix of the names of locks and leaders, whose tokens {@linkplain LeaseStore#nextToken follow the clock}. */
     private static final String LOCKS = "l";
 
     /** The row whose token is at least that of every deleted lock. */
@@ -42,20 +43,20 @@ public record Leases(Database database) {
     private static final int SWEEP_BATCH = 500;
 
     /**
-     * A lease as it was looked at.
+     * A lease as it was read.
      *
      * @param token of the last holder; 0 if there was none
      * @param expires when it ends, in ms since 1970
-     * @param now the time of the database when it was looked at
+     * @param now the time of the database when it was read
      */
     public record Row(long id, long token, Holder holder, long expires, long now) {}
 
     /**
      * Takes a lease if it is free.
      *
-     * @param who takes it, once
+     * @param who the holder of this one acquisition
      * @param replacing the token of a holder that is known to have ended; -1 if none is
-     * @return the lease as it is now, with whoever holds it
+     * @return the current lease, which may have another holder
      */
     public Row take(String name, Holder who, long millis, long replacing) throws IOException {
         return database.transact((connection, again) -> {
@@ -65,7 +66,7 @@ public record Leases(Database database) {
         });
     }
 
-    /** The same on a connection, with a token above another. */
+    /** Takes a lease on a given connection, with a token higher than {@code above}. */
     public Row take(Connection connection, String name, Holder who, long millis, long replacing, long above)
             throws SQLException {
         String least = name.startsWith(LOCKS) ? database.now() : "0";

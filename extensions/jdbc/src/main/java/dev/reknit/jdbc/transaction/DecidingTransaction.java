@@ -37,7 +37,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** Null until the unit is known. */
     public @Nullable AtomicUnit unit;
 
-    /** Null if it belongs to the atomic method. */
+    /** The unit that it ends, if the application began it first; null if it belongs to the atomic method. */
     @Nullable
     PendingUnit pending;
 
@@ -184,7 +184,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
         return onConnection(Dialect::of);
     }
 
-    /** The application may catch the failure and continue, so the commit has to know what it has undone. */
+    /** The application may catch the failure and continue, so the commit has to know if it has undone earlier statements. */
     final void failed(SQLException failure) {
         try {
             if (aborted == null
@@ -292,7 +292,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
         return writer == null ? this : writer;
     }
 
-    /** Gets ready to decide for the other participants, of which there may be none. */
+    /** Prepares the decision row. Without other participants, only checks that the transaction can still commit. */
     final void beginDeciding(AtomicUnit of, List<Participant> others) throws SQLException {
         for (Participant each : others) {
             if (needsSharedObjects

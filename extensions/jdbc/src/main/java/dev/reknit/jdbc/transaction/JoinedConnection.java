@@ -43,7 +43,7 @@ public final class JoinedConnection implements InvocationHandler {
     private boolean isExposed;
     private boolean closed;
 
-    /** Who has turned auto-commit off. */
+    /** Whether auto-commit is off, and who has turned it off. */
     private enum Mode {
         AUTO_COMMIT,
         /** The pool; the application may not know, and never commit. */
@@ -219,7 +219,7 @@ public final class JoinedConnection implements InvocationHandler {
         }
     }
 
-    /** Pays for a baseline only where an assumed write would cause a rollback. */
+    /** Reads the baseline for {@link WriteProbe} only where assuming a write would cause a rollback. */
     void startProbe() throws SQLException {
         if (source.isOneOfSeveral() || mode == Mode.POOL_DEFAULT) {
             probe = WriteProbe.isNeededAtStart(own()) ? source.bounded(own(), WriteProbe::atStart) : WriteProbe.LATE;
@@ -395,7 +395,7 @@ public final class JoinedConnection implements InvocationHandler {
         }
     }
 
-    /** Dooms the current unit if it has objects of this transaction, and their outcomes could differ. */
+    /** Marks the current unit rollback-only if it has objects of this transaction, and their outcomes could differ. */
     private boolean isSplit(boolean commits) {
         AtomicUnit unit = AtomicUnit.current();
         if (unit == null || unit != began.unit() || !isInTransaction() || !began.isPassedBy(unit)) {

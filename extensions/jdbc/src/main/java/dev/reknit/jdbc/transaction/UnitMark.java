@@ -4,10 +4,10 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the atomic unit of a thread had come when a savepoint was set or a second transaction began. The objects of a unit end together, so the rows of its
- * later calls must not end by themselves.
+ * The progress of a thread's atomic unit when a savepoint was set or a second transaction began. All objects of a unit
+ * commit together, so the rows of its later calls must not commit or roll back separately.
  *
- * @param unit null if the thread was in none
+ * @param unit null if the thread had no unit
  */
 record UnitMark(@Nullable AtomicUnit unit, long keptCalls, boolean isInCall) {
     private static final UnitMark OUTSIDE = new UnitMark(null, 0, false);
@@ -17,7 +17,7 @@ record UnitMark(@Nullable AtomicUnit unit, long keptCalls, boolean isInCall) {
         return unit == null ? OUTSIDE : new UnitMark(unit, unit.keptCalls(), unit.isCalling());
     }
 
-    /** Whether a unit has the changes of an atomic method that has ended since. */
+    /** Returns whether a unit includes an atomic call that has ended after this mark. */
     boolean isPassedBy(AtomicUnit other) {
         return other.keptCalls() > (other == unit ? keptCalls : 0);
     }

@@ -10,7 +10,7 @@ import dev.reknit.runtime.view.Viewed;
 import java.util.List;
 
 /**
- * The calls of an atomic method in an environment, to look at. Safe for use by several threads.
+ * The meters of one atomic method in one environment. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -28,7 +28,7 @@ public final class AtomicCalls implements Managed, AtomicMXBean, Viewed {
                 environment.clock()::nanoTime);
     }
 
-    /** Those of a method; the same each time. */
+    /** Returns the single instance for a method. */
     public static AtomicCalls of(Environment environment, Site method) {
         AtomicCalls calls =
                 environment.states().ofField(method, AtomicCalls.class, () -> new AtomicCalls(environment, method));
@@ -36,12 +36,12 @@ public final class AtomicCalls implements Managed, AtomicMXBean, Viewed {
         return calls;
     }
 
-    /** Where they are made. */
+    /** Returns the environment. */
     public Environment environment() {
         return environment;
     }
 
-    /** What counts them. */
+    /** Returns the meters. */
     public AtomicMeters meters() {
         return meters;
     }

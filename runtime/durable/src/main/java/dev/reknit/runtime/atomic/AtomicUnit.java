@@ -36,36 +36,36 @@ public final class AtomicUnit extends HeldLocks {
     private UUID id = NONE;
     private String changed = "";
     private int objectsChanged;
-    private boolean takenBack;
+    private boolean aborted;
 
-    /** Who has decided, if that may not be safe yet. */
-    private @Nullable Participant unsafe;
+    /** The deciding participant, while its decision may not be durable yet. */
+    private @Nullable Participant notYetDurable;
 
-    /** Why it is not known whether the unit is decided. */
+    /** The failure that has left the outcome unknown. */
     private @Nullable RuntimeException doubt;
 
     /** The transaction that decides, if there is one. */
     private @Nullable OuterTransaction outer;
 
-    /** How many atomic methods go on. */
+    /** The number of running atomic calls. */
     private int calls;
 
     private long keptCalls;
 
-    /** Why it can only be taken back. */
+    /** The reason why it can only be rolled back, if any. */
     private @Nullable String rollbackOnly;
 
     private boolean failsCall;
 
-    /** A method that failed when the transaction had been changed, so that neither was taken back. */
+    /** A nested method that failed after it had updated rows, so that neither its rows nor its objects were rolled back. */
     private @Nullable Site halfway;
 
     /**
-     * Creates one that nothing takes part in.
+     * Creates a unit without participants.
      *
      * @param site the method
      * @param meters of the method
-     * @param objects finds at the end which objects were changed, and has what saves them {@link #enlist}
+     * @param objects finds the changed objects at the commit, and {@linkplain #enlist enlists} their stores
      * @hidden Internal; not part of the API.
      */
     public AtomicUnit(Site site, AtomicMeters meters, BiConsumer<AtomicUnit, UndoLog> objects) {
@@ -109,9 +109,9 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Has a transaction decide, unless it does already.
+     * Sets the transaction that decides the outcome. Idempotent.
      *
-     * @throws RefusedCallException if another one does
+     * @throws RefusedCallException if another transaction decides already
      * @hidden Internal; not part of the API.
      */
     public void decidedBy(OuterTransaction transaction) {
@@ -124,7 +124,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * The transaction that decides; null if there is none.
+     * Returns the transaction that decides; null if there is none.
      *
      * @hidden Internal; not part of the API.
      */
@@ -133,9 +133,9 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * An atomic method begins.
+     * Begins an atomic call.
      *
-     * @throws RefusedCallException if one has failed within the transaction, and left half of what it does there
+     * @throws RefusedCallException if an earlier call has failed, and left part of its changes in the transaction
      * @hidden Internal; not part of the API.
      */
     public void enter() {
@@ -151,7 +151,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * An atomic method has ended.
+     * Ends an atomic call.
      *
      * @hidden Internal; not part of the API.
      */
@@ -162,14 +162,14 @@ public final class AtomicUnit extends HeldLocks {
         }
         if (calls == 0 && outer != null) {
             outer.returned();
-            if (failsCall && !takenBack) {
+            if (failsCall && !aborted) {
                 throw new RefusedCallException(site + " cannot commit: " + rollbackOnly);
             }
         }
     }
 
     /**
-     * An atomic method within has ended, and its changes stay with the unit.
+     * Counts a nested call whose changes stay in the unit.
      *
      * @hidden Internal; not part of the API.
      */
@@ -178,7 +178,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * How many have ended so.
+     * Returns the number of nested calls whose changes have stayed in the unit.
      *
      * @hidden Internal; not part of the API.
      */
@@ -196,7 +196,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Whether an atomic method goes on.
+     * Returns whether an atomic call is running.
      *
      * @hidden Internal; not part of the API.
      */
@@ -205,7 +205,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * An atomic method within has failed, and its changes stay with those that it made in the transaction.
+     * Records a nested call that has failed after updating rows. Its objects stay changed, as its rows do.
      *
      * @hidden Internal; not part of the API.
      */
@@ -215,7 +215,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * How often the transaction was changed so far.
+     * Returns the number of updates in the deciding transaction.
      *
      * @hidden Internal; not part of the API.
      */
@@ -339,7 +339,7 @@ public final class AtomicUnit extends HeldLocks {
             takeBack();
             throw undecided;
         }
-        unsafe = decides();
+        notYetDurable = decides();
         if (participants.size() > 1) {
             finish();
         }
@@ -364,11 +364,11 @@ public final class AtomicUnit extends HeldLocks {
         }
     }
 
-    /** What the others have is in effect only when the decision is safe, and so are their locks free only then. */
+    /** Phase two. The prepared participants may commit, and the locks be released, only once the decision is durable. */
     private void finish() {
         try {
             decides().awaitDecision(this);
-            unsafe = null;
+            notYetDurable = null;
         } catch (RuntimeException unknown) {
             doubt = unknown;
             if (!(others().get(0) instanceof LogParticipant first)) {
@@ -385,24 +385,24 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Returns when what the unit has changed is safe. To be called when its locks are free.
+     * Waits until its changes are durable. Call it after its locks are released.
      *
-     * @throws RuntimeException if that is not known; it is kept in memory
+     * @throws RuntimeException if the outcome is unknown; the changes stay in memory
      * @hidden Internal; not part of the API.
      */
     public void awaitSafe() {
         if (doubt != null) {
             throw doubt;
         }
-        if (unsafe != null) {
-            unsafe.awaitDecision(this);
+        if (notYetDurable != null) {
+            notYetDurable.awaitDecision(this);
         }
     }
 
     /** @hidden Internal; not part of the API. */
     @Override
     public void takeBack() {
-        takenBack = true;
+        aborted = true;
         if (outer != null && !participants.contains(outer)) {
             outer.takeBack(this);
         }
@@ -425,12 +425,12 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Counts it, which has ended and is safe.
+     * Counts its outcome in the meters, once that is durable.
      *
      * @hidden Internal; not part of the API.
      */
     public void counted() {
-        if (takenBack) {
+        if (aborted) {
             meters.rolledBack();
         } else {
             meters.committed(objectsChanged);
@@ -438,7 +438,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Notes how many durable objects it has changed.
+     * Records the number of durable objects that it has changed.
      *
      * @hidden Internal; not part of the API.
      */
@@ -447,7 +447,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Notes what they are known by.
+     * Records the identities of the changed objects, for events.
      *
      * @hidden Internal; not part of the API.
      */
@@ -456,7 +456,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * What the objects are known by that it has changed; empty if that was not {@linkplain #describe noted}.
+     * Returns the identities of the changed objects; empty if they were not {@linkplain #describe recorded}.
      *
      * @hidden Internal; not part of the API.
      */
@@ -465,7 +465,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * How many participants there are.
+     * Returns the number of participants.
      *
      * @hidden Internal; not part of the API.
      */
@@ -479,7 +479,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * The method.
+     * Returns the atomic method that began it.
      *
      * @hidden Internal; not part of the API.
      */

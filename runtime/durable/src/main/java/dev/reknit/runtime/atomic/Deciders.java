@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Deciders {
-    /** How the names of transactions begin, and those of stores do not. */
+    /** The prefix that distinguishes the names of database transactions from those of stores. */
     public static final String PREFIX = "transaction in ";
 
     /** Precedes the name of an application's own participant in the journal, so that it is not taken for a store. */
@@ -31,7 +31,7 @@ public final class Deciders {
         @Nullable
         OuterTransaction current();
 
-        /** Throws if this thread is in a transaction that an atomic method cannot join. No source has one that it can. */
+        /** Throws if this thread is in a transaction after all. Called if no source has a {@link #current} one. */
         default void rejectForeignTransaction(Site method) {}
 
         /**
@@ -57,7 +57,7 @@ public final class Deciders {
 
     private Deciders() {}
 
-    /** Those of an environment. */
+    /** Returns the deciders of an environment. */
     public static Deciders of(Environment environment) {
         return environment.part(Deciders.class, own -> new Deciders());
     }
@@ -106,10 +106,10 @@ public final class Deciders {
     }
 
     /**
-     * Who has decided a unit.
+     * Returns the database that has decided a unit.
      *
-     * @param name of the participant that has; null is returned for that of a store
-     * @throws StoreException if it is not known yet
+     * @param name of the deciding participant; for anything but a database, the result is null
+     * @throws StoreException if no data source leads to that database, or one cannot be asked
      */
     public @Nullable Decider find(String name) {
         if (!name.startsWith(PREFIX)) {

@@ -3,8 +3,8 @@ package dev.reknit.runtime.atomic;
 import java.util.List;
 
 /**
- * A transaction of something else, such as a database. A unit that it is in is kept if it commits. It may have begun before the first atomic call, and ends
- * the unit then, or belong to that call and end with it. For one thread.
+ * An external transaction, such as that of a database, whose commit decides a unit. If it began before the first atomic
+ * call, it ends the unit. Otherwise it belongs to that call, and ends with it. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -17,7 +17,7 @@ public interface OuterTransaction extends Participant {
         return false;
     }
 
-    /** It began before the atomic call, and is to end the unit when it ends itself. */
+    /** Gives a transaction that began before the atomic call the unit that it has to end. */
     void attach(PendingUnit unit);
 
     /** An atomic call begins that can fail without ending the unit. */
@@ -38,25 +38,25 @@ public interface OuterTransaction extends Participant {
         return this;
     }
 
-    /** The outermost atomic call within it has returned or thrown. Not called if it belongs to that call. */
+    /** Reports that the outermost atomic call inside it has returned or thrown. Not called if it belongs to that call. */
     void returned();
 
     /**
-     * The unit is about to be kept: if it has changed anything, it decides.
+     * Begins the commit of the unit. The transaction decides if it has written anything.
      *
-     * @param others who will be prepared then; they may be none
-     * @return false if it has changed nothing; it has ended then, and the others decide
-     * @throws RuntimeException if it cannot be committed; the unit is taken back
+     * @param others the participants that will prepare; may be empty
+     * @return false if it has written nothing; it has then ended, and one of the others decides
+     * @throws RuntimeException if it cannot be committed; the unit is rolled back
      */
     boolean begin(AtomicUnit unit, List<Participant> others);
 
     /**
-     * Writes down that it decides, as a part of itself, while the others prepare. Not called if there are none.
+     * Writes the decision record in this transaction, while the others prepare. Not called if there are none.
      *
      * @throws RuntimeException as {@link #begin}
      */
     default void announce(AtomicUnit unit, List<Participant> others) {}
 
-    /** All others were told that the unit is kept. */
+    /** Reports that all other participants have committed. */
     void finished(AtomicUnit unit, List<Participant> others);
 }

@@ -1,24 +1,24 @@
 package dev.reknit.runtime.atomic;
 
 /**
- * An atomic unit that ends with the {@link OuterTransaction} around it. Its thread has it, and ends it.
+ * An atomic unit that ends with the {@link OuterTransaction} around it. Only its own thread may end it.
  *
  * @hidden Internal; not part of the API.
  */
 public interface PendingUnit {
-    /** The unit. */
+    /** Returns the unit. */
     AtomicUnit unit();
 
-    /** Whether it could end now: this is its thread, and no method goes on whose changes may still be taken back by themselves. */
+    /** Returns whether it can end now: this is its thread, and no call is running that may still roll back by itself. */
     boolean isFree();
 
     /**
-     * Keeps all that was changed in it, if the transaction commits.
+     * Commits the unit together with the transaction.
      *
-     * @throws RuntimeException what kept it from that; all is as it was then. Or it is not known whether it is kept; the message says so
+     * @throws RuntimeException if both were rolled back, or the outcome is unknown; the message says which
      */
     void commit();
 
-    /** Takes back all that was changed in it. */
+    /** Rolls back the unit and the transaction. */
     void takeBack();
 }

@@ -20,7 +20,8 @@ import java.lang.invoke.MethodHandles;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The guard of one {@link dev.reknit.Atomic} method: a constant of the woven class. What is left of the method is, in the language it was written in,
+ * The interceptor of one {@link dev.reknit.Atomic} method, held in a constant of the woven class. The woven method is
+ * equivalent to:
  *
  * <pre>{@code
  * AtomicCall call = GATE.open(this, new Object[] {from, to, cents});     // null in place of this if it is static
@@ -31,16 +32,16 @@ import org.jspecify.annotations.Nullable;
  *     call.failed(failure);
  *     throw failure;
  * }
- * call.succeeded(result);                                                // returns when all that was changed is safe
+ * call.succeeded(result);                                                // returns when the changes are durable
  * return result;
  * }</pre>
  *
- * <p>{@link AtomicUnit} tells how a unit ends. Safe for use by several threads.
+ * <p>{@link AtomicUnit} describes the commit. Thread-safe.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class AtomicGate {
-    /** To locks, an atomic unit is a transaction. */
+    /** Holds the leases of {@code @Locked} methods until the surrounding atomic unit ends. */
     private enum Units implements TransactionWatch {
         WATCH;
 
@@ -57,7 +58,7 @@ public final class AtomicGate {
 
     private final CheckpointGate gate;
 
-    /** Those of the environment that was the last to call it. */
+    /** The meters in the environment that last called the method. */
     private volatile @Nullable AtomicCalls calls;
 
     /** Whether a call with a transaction of its own has committed, and so has shown which pools the method needs. */
@@ -67,13 +68,13 @@ public final class AtomicGate {
         this.gate = gate;
     }
 
-    /** Creates the guard of a method. Called by the initializer of a woven class, so it does next to nothing. */
+    /** Creates the gate of a method. A woven class's initializer calls this, so all setup is left to the first call. */
     public static AtomicGate of(MethodHandles.Lookup lookup, String name, String descriptor) {
         return new AtomicGate(CheckpointGate.of(lookup, name, descriptor));
     }
 
     /**
-     * Begins a call: a unit, or a part of the one that this thread is in.
+     * Begins a call, in this thread's unit or in a new one.
      *
      * @param self the object; null if the method is static
      * @param arguments may be null if none is an object
@@ -135,10 +136,10 @@ public final class AtomicGate {
         private final AtomicUnit unit;
         private final AtomicGate method;
 
-        /** Null if it is within another call, or within a transaction, which ends the unit. */
+        /** Null if an enclosing call or transaction ends the unit. */
         private final @Nullable AtomicMeters meters;
 
-        /** For how many calls this one is timed, and since when. */
+        /** The number of calls that this one stands for as a timing sample; 0 if it is not timed. */
         private final int timedFor;
 
         private final long began;
@@ -160,14 +161,14 @@ public final class AtomicGate {
             this.outerChangesBefore = unit.outerChanges();
         }
 
-        /** Where the body logs what it changes; null if the call is not guarded. */
+        /** Returns the undo log for the body's changes; null if the call is not guarded. */
         public @Nullable UndoLog log() {
             return scope.log();
         }
 
         /**
-         * The body threw: nothing has happened. The caller throws the failure on. If it has changed a transaction that goes on, that decides what becomes of
-         * both.
+         * Rolls back a call whose body has thrown; the caller rethrows. If the call has updated rows in a surrounding
+         * transaction, its objects stay changed too, and that transaction decides for both.
          */
         public void failed(Throwable failure) {
             if (meters != null) {
@@ -197,12 +198,12 @@ public final class AtomicGate {
         }
 
         /**
-         * The body returned.
+         * Commits a call whose body has returned, unless an enclosing call or transaction does that.
          *
-         * @throws dev.reknit.StateCaptureException if something that was changed cannot be saved: the call has not happened
-         * @throws IllegalStateException if something was changed that cannot take part: the same
-         * @throws StoreException if it could not be written: the same; or if the store ended before it was safe: the call has been made in memory, and
-         *     whether it is there when the objects are recovered is unknown. The message says which
+         * @throws dev.reknit.StateCaptureException if a changed object cannot be saved; the call is rolled back
+         * @throws IllegalStateException if a changed object cannot take part; the call is rolled back
+         * @throws StoreException if the changes could not be written, and are rolled back; or if the store failed before
+         *     they were durable, so that they stay in memory and their outcome is unknown. The message says which
          */
         public void succeeded(@Nullable Object result) {
             if (CopyRules.isCopied(result)) {
@@ -222,7 +223,7 @@ public final class AtomicGate {
             }
             try {
                 TransactionUnit.end(unit, meters, () -> scope.succeeded(result, unit));
-            } catch (RolledBackException asTheProgramWanted) {
+            } catch (RolledBackException byTheApplication) {
                 return;
             }
             if (!method.hasReturned) {
