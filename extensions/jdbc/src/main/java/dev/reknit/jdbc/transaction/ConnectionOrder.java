@@ -3,6 +3,7 @@ package dev.reknit.jdbc.transaction;
 import dev.reknit.jdbc.connection.Connections;
 import dev.reknit.jdbc.connection.HikariOverflow;
 import dev.reknit.jdbc.transaction.JoinedConnection.Opener;
+import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.state.PoolOrder;
 import java.sql.Connection;
@@ -106,6 +107,10 @@ final class ConnectionOrder implements PoolOrder.Pool {
     /** Records that the running call needs this data source. Returns false outside of calls. */
     boolean noteUse() {
         Site method = PoolOrder.noteUse();
+        AtomicUnit unit = method == null ? AtomicUnit.current() : null;
+        if (unit != null) {
+            method = unit.site(); // A shared store asks while it locks the arguments, before the scope is open.
+        }
         if (method != null && !users.contains(method)) {
             users.add(method);
         }

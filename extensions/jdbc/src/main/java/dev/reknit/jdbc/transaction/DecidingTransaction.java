@@ -360,7 +360,8 @@ public abstract class DecidingTransaction implements OuterTransaction {
                 return !source.isKept(name(), of.id());
             } catch (StoreException unreachable) {
                 failure.addSuppressed(unreachable);
-                remedy = "Its objects reject changes until the database reports the outcome";
+                remedy =
+                        unreachable.getMessage() + " Its objects reject changes until the database reports the outcome";
             }
         }
         unknown = new CommitUnknownException(
