@@ -5,6 +5,7 @@ import dev.reknit.runtime.store.SharedStore.Member;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +66,17 @@ public record Identity(String name, @Nullable String key) {
         byte[] bytes = new byte[from.getInt()];
         from.get(bytes);
         return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    // Written out, since the generated methods take 20 ms to link.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Identity that && name.equals(that.name) && Objects.equals(key, that.key);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * name.hashCode() + Objects.hashCode(key);
     }
 
     /** {@code OrderBook "main"}. */

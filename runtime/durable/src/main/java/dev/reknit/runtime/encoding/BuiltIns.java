@@ -11,12 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The families of serializers for the JDK's classes, the most common first. Together they link some 200 lambdas, so a
- * family is initialized only when a search reaches it. No class or stored name belongs to two families.
+ * Finds the serializers of the JDK's classes. Together they link some 200 lambdas, so each of the common ones, in {@link
+ * Values} and {@link MutableCollections}, is created on first use. The rarer ones form the families of this enum, which
+ * are initialized when a search reaches them. No class or stored name has two serializers.
  */
 enum BuiltIns {
-    VALUES,
-    COLLECTIONS,
     TIMES,
     LINKED,
     IMMUTABLE,
@@ -40,6 +39,10 @@ enum BuiltIns {
         if (!candidate || type.isInterface() || type == Object.class) {
             return null;
         }
+        Serializer common = common(type.getName());
+        if (common != null) {
+            return common;
+        }
         for (BuiltIns family : values()) {
             Serializer found = family.serializers().get(type.getSuperclass() == EnumSet.class ? EnumSet.class : type);
             if (found != null) {
@@ -62,7 +65,25 @@ enum BuiltIns {
         return found.orElse(null);
     }
 
+    /** Returns the one serializer of a common class, whether it is asked for by its class name or its stored name. */
+    private static @Nullable Serializer common(String name) {
+        StackReserve.require();
+        Serializer created = Values.create(name);
+        if (created == null) {
+            created = MutableCollections.create(name);
+        }
+        if (created == null) {
+            return null;
+        }
+        Optional<Serializer> earlier = BY_NAME.putIfAbsent(created.descriptor().name(), Optional.of(created));
+        return earlier == null ? created : earlier.orElseThrow();
+    }
+
     private static Optional<Serializer> search(String name) {
+        Serializer common = common(name);
+        if (common != null && common.descriptor().name().equals(name)) {
+            return Optional.of(common);
+        }
         for (BuiltIns family : values()) {
             for (Serializer each : family.serializers().values()) {
                 if (each.descriptor().name().equals(name)) {
@@ -83,8 +104,6 @@ enum BuiltIns {
             initialized = true;
         }
         return switch (this) {
-            case VALUES -> Values.ALL;
-            case COLLECTIONS -> MutableCollections.ALL;
             case TIMES -> Times.ALL;
             case LINKED -> Linked.ALL;
             case IMMUTABLE -> ImmutableCollectionSerializers.ALL;

@@ -3,7 +3,6 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.runtime.state.collections.TableLength;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The serializer of a JDK collection: its construction parameters, then its elements in order. */
@@ -40,10 +39,10 @@ final class ElementsSerializer extends Serializer {
         this.asks = asks;
     }
 
-    static <C extends Collection<?>> Function<Class<?>, Serializer> of(String name, Basis<C> basis, boolean asks) {
+    static <C extends Collection<?>> Serializer of(Class<?> type, String name, Basis<C> basis, boolean asks) {
         @SuppressWarnings("unchecked") // A serializer is asked only for objects of its class.
         Basis<Collection<?>> any = (Basis<Collection<?>>) (Basis<?>) basis;
-        return type -> new ElementsSerializer(type, any.shape(name), any, asks);
+        return new ElementsSerializer(type, any.shape(name), any, asks);
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.runtime.state.collections.TableLength;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The serializer of a JDK map: its construction parameters, then its keys and values in order. */
@@ -15,11 +14,11 @@ final class EntriesSerializer extends Serializer {
         this.basis = basis;
     }
 
-    static <M extends Map<?, ?>> Function<Class<?>, Serializer> of(String name, ElementsSerializer.Basis<M> basis) {
+    static <M extends Map<?, ?>> Serializer of(Class<?> type, String name, ElementsSerializer.Basis<M> basis) {
         @SuppressWarnings("unchecked") // A serializer is asked only for objects of its class.
         ElementsSerializer.Basis<Map<?, ?>> any =
                 (ElementsSerializer.Basis<Map<?, ?>>) (ElementsSerializer.Basis<?>) basis;
-        return type -> new EntriesSerializer(type, any.shape(name), any);
+        return new EntriesSerializer(type, any.shape(name), any);
     }
 
     @Override

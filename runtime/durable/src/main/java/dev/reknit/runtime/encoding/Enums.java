@@ -15,15 +15,15 @@ final class Enums {
     private static final String SAMPLE = "=of Ljava/lang/Object;";
 
     private static final Serializer MAP = EntriesSerializer.<EnumMap<?, ?>>of(
-                    "java.util.EnumMap",
-                    new Basis<>(SAMPLE, (map, to) -> to.putReference(sample(map, to)), (from, size) -> map(type(from))))
-            .apply(TrackedEnumMap.class);
+            TrackedEnumMap.class,
+            "java.util.EnumMap",
+            new Basis<>(SAMPLE, (map, to) -> to.putReference(sample(map, to)), (from, size) -> map(type(from))));
 
     private static final Serializer SET = ElementsSerializer.<EnumSet<?>>of(
-                    "java.util.EnumSet",
-                    new Basis<>(SAMPLE, (set, to) -> to.putReference(sample(set, to)), (from, size) -> set(type(from))),
-                    false)
-            .apply(EnumSet.class);
+            EnumSet.class,
+            "java.util.EnumSet",
+            new Basis<>(SAMPLE, (set, to) -> to.putReference(sample(set, to)), (from, size) -> set(type(from))),
+            false);
 
     static final Map<Class<?>, Serializer> ALL =
             Map.of(EnumMap.class, MAP, TrackedEnumMap.class, MAP, EnumSet.class, SET);

@@ -30,23 +30,19 @@ final class Linked {
                 LinkedHashMap.class,
                 TrackedLinkedHashMap.class,
                 EntriesSerializer.of(
-                                LinkedHashMap.class.getName(),
-                                new Basis<Map<?, ?>>(
-                                        "=byAccess Z",
-                                        (it, to) -> to.putBoolean(isByAccess(it)),
-                                        (from, size) -> (Map<?, ?>)
-                                                make(map, TableLength.capacity(size), 0.75f, from.takeBoolean())))
-                        .apply(map.type().returnType()));
+                        map.type().returnType(),
+                        LinkedHashMap.class.getName(),
+                        new Basis<Map<?, ?>>("=byAccess Z", (it, to) -> to.putBoolean(isByAccess(it)), (from, size) ->
+                                (Map<?, ?>) make(map, TableLength.capacity(size), 0.75f, from.takeBoolean()))));
         MethodHandle set = newest(TrackedLinkedHashSet.class, int.class);
         add(
                 LinkedHashSet.class,
                 TrackedLinkedHashSet.class,
                 ElementsSerializer.of(
-                                LinkedHashSet.class.getName(),
-                                Basis.<Collection<?>>sized(
-                                        size -> (Collection<?>) make(set, TableLength.capacity(size))),
-                                true)
-                        .apply(set.type().returnType()));
+                        set.type().returnType(),
+                        LinkedHashSet.class.getName(),
+                        Basis.<Collection<?>>sized(size -> (Collection<?>) make(set, TableLength.capacity(size))),
+                        true));
     }
 
     private Linked() {}

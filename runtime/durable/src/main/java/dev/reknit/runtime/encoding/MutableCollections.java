@@ -16,7 +16,6 @@ import dev.reknit.runtime.state.collections.TrackedTreeMap;
 import dev.reknit.runtime.state.collections.TrackedTreeSet;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
@@ -27,122 +26,123 @@ import org.jspecify.annotations.Nullable;
 
 /** The serializers of the JDK's mutable collections. One that has a tracked subclass is restored as that subclass. */
 final class MutableCollections {
-    static final Map<Class<?>, Serializer> ALL = new HashMap<>();
-
+    private static final String TRACKED = "dev.reknit.runtime.state.collections.Tracked";
     private static final String COMPARATOR = "=comparator Ljava/util/Comparator;";
 
-    static {
-        list(java.util.ArrayList.class, TrackedArrayList.class, TrackedArrayList::new);
-        list(java.util.LinkedList.class, TrackedLinkedList.class, any -> new TrackedLinkedList<>());
-        list(java.util.ArrayDeque.class, TrackedArrayDeque.class, TrackedArrayDeque::new);
-        list(
-                java.util.concurrent.ConcurrentLinkedQueue.class,
-                TrackedConcurrentLinkedQueue.class,
-                any -> new TrackedConcurrentLinkedQueue<>());
-        list(
-                java.util.concurrent.CopyOnWriteArrayList.class,
-                TrackedCopyOnWriteArrayList.class,
-                any -> new TrackedCopyOnWriteArrayList<>());
-        list(java.util.Vector.class, null, java.util.Vector::new);
-        list(java.util.Stack.class, null, any -> new java.util.Stack<>());
-        list(
-                java.util.concurrent.ConcurrentLinkedDeque.class,
-                null,
-                any -> new java.util.concurrent.ConcurrentLinkedDeque<>());
-        set(
-                java.util.HashSet.class,
-                TrackedHashSet.class,
-                size -> size == 0 ? new TrackedHashSet<>() : new TrackedHashSet<>(TableLength.capacity(size)));
-        set(
-                java.util.concurrent.CopyOnWriteArraySet.class,
-                TrackedCopyOnWriteArraySet.class,
-                any -> new TrackedCopyOnWriteArraySet<>());
-        map(
-                java.util.HashMap.class,
-                TrackedHashMap.class,
-                size -> size == 0 ? new TrackedHashMap<>() : new TrackedHashMap<>(TableLength.capacity(size)));
-        map(
-                java.util.concurrent.ConcurrentHashMap.class,
-                TrackedConcurrentHashMap.class,
-                TrackedConcurrentHashMap::new);
-        map(java.util.Hashtable.class, null, size -> new java.util.Hashtable<>(TableLength.capacity(size)));
-        map(java.util.IdentityHashMap.class, null, java.util.IdentityHashMap::new);
-    }
+    private MutableCollections() {}
 
-    static {
-        sortedMap(java.util.TreeMap.class, TrackedTreeMap.class, TrackedTreeMap::new);
-        sortedMap(
-                java.util.concurrent.ConcurrentSkipListMap.class,
-                null,
-                java.util.concurrent.ConcurrentSkipListMap::new);
-        sortedSet(java.util.TreeSet.class, TrackedTreeSet.class, TrackedTreeSet::new);
-        sortedSet(
-                java.util.concurrent.ConcurrentSkipListSet.class,
-                null,
-                java.util.concurrent.ConcurrentSkipListSet::new);
-        add(
-                java.util.PriorityQueue.class,
-                TrackedPriorityQueue.class,
+    /** Creates the serializer for a stored name or a class name; null if it is none of these collections. */
+    static @Nullable Serializer create(String name) {
+        return switch (name) {
+            case "java.util.ArrayList", TRACKED + "ArrayList" ->
+                list("java.util.ArrayList", TrackedArrayList.class, TrackedArrayList::new);
+            case "java.util.LinkedList", TRACKED + "LinkedList" ->
+                list("java.util.LinkedList", TrackedLinkedList.class, any -> new TrackedLinkedList<>());
+            case "java.util.ArrayDeque", TRACKED + "ArrayDeque" ->
+                list("java.util.ArrayDeque", TrackedArrayDeque.class, TrackedArrayDeque::new);
+            case "java.util.concurrent.ConcurrentLinkedQueue", TRACKED + "ConcurrentLinkedQueue" ->
+                list(
+                        "java.util.concurrent.ConcurrentLinkedQueue",
+                        TrackedConcurrentLinkedQueue.class,
+                        any -> new TrackedConcurrentLinkedQueue<>());
+            case "java.util.concurrent.CopyOnWriteArrayList", TRACKED + "CopyOnWriteArrayList" ->
+                list(
+                        "java.util.concurrent.CopyOnWriteArrayList",
+                        TrackedCopyOnWriteArrayList.class,
+                        any -> new TrackedCopyOnWriteArrayList<>());
+            case "java.util.Vector" -> list("java.util.Vector", java.util.Vector.class, java.util.Vector::new);
+            case "java.util.Stack" -> list("java.util.Stack", java.util.Stack.class, any -> new java.util.Stack<>());
+            case "java.util.concurrent.ConcurrentLinkedDeque" ->
+                list(
+                        "java.util.concurrent.ConcurrentLinkedDeque",
+                        java.util.concurrent.ConcurrentLinkedDeque.class,
+                        any -> new java.util.concurrent.ConcurrentLinkedDeque<>());
+            case "java.util.HashSet", TRACKED + "HashSet" ->
+                set(
+                        "java.util.HashSet",
+                        TrackedHashSet.class,
+                        size -> size == 0 ? new TrackedHashSet<>() : new TrackedHashSet<>(TableLength.capacity(size)));
+            case "java.util.concurrent.CopyOnWriteArraySet", TRACKED + "CopyOnWriteArraySet" ->
+                set(
+                        "java.util.concurrent.CopyOnWriteArraySet",
+                        TrackedCopyOnWriteArraySet.class,
+                        any -> new TrackedCopyOnWriteArraySet<>());
+            case "java.util.HashMap", TRACKED + "HashMap" ->
+                map(
+                        "java.util.HashMap",
+                        TrackedHashMap.class,
+                        size -> size == 0 ? new TrackedHashMap<>() : new TrackedHashMap<>(TableLength.capacity(size)));
+            case "java.util.concurrent.ConcurrentHashMap", TRACKED + "ConcurrentHashMap" ->
+                map(
+                        "java.util.concurrent.ConcurrentHashMap",
+                        TrackedConcurrentHashMap.class,
+                        TrackedConcurrentHashMap::new);
+            case "java.util.Hashtable" ->
+                map(
+                        "java.util.Hashtable",
+                        java.util.Hashtable.class,
+                        size -> new java.util.Hashtable<>(TableLength.capacity(size)));
+            case "java.util.IdentityHashMap" ->
+                map("java.util.IdentityHashMap", java.util.IdentityHashMap.class, java.util.IdentityHashMap::new);
+            case "java.util.TreeMap", TRACKED + "TreeMap" ->
+                sortedMap("java.util.TreeMap", TrackedTreeMap.class, TrackedTreeMap::new);
+            case "java.util.concurrent.ConcurrentSkipListMap" ->
+                sortedMap(
+                        "java.util.concurrent.ConcurrentSkipListMap",
+                        java.util.concurrent.ConcurrentSkipListMap.class,
+                        java.util.concurrent.ConcurrentSkipListMap::new);
+            case "java.util.TreeSet", TRACKED + "TreeSet" ->
+                sortedSet("java.util.TreeSet", TrackedTreeSet.class, TrackedTreeSet::new);
+            case "java.util.concurrent.ConcurrentSkipListSet" ->
+                sortedSet(
+                        "java.util.concurrent.ConcurrentSkipListSet",
+                        java.util.concurrent.ConcurrentSkipListSet.class,
+                        java.util.concurrent.ConcurrentSkipListSet::new);
+            case "java.util.PriorityQueue", TRACKED + "PriorityQueue" ->
                 ElementsSerializer.of(
+                        TrackedPriorityQueue.class,
                         "java.util.PriorityQueue",
                         new Basis<PriorityQueue<?>>(
                                 COMPARATOR,
                                 (queue, to) -> to.putReference(queue.comparator()),
                                 (from, size) -> new TrackedPriorityQueue<>(Math.max(1, size), comparator(from))),
-                        true));
+                        true);
+            default -> null;
+        };
     }
 
-    private MutableCollections() {}
-
-    private static void list(Class<?> type, @Nullable Class<?> tracked, IntFunction<Collection<?>> make) {
-        add(type, tracked, ElementsSerializer.of(type.getName(), Basis.sized(make), false));
+    private static Serializer list(String name, Class<?> type, IntFunction<Collection<?>> make) {
+        return ElementsSerializer.of(type, name, Basis.sized(make), false);
     }
 
-    private static void set(Class<?> type, @Nullable Class<?> tracked, IntFunction<Collection<?>> make) {
-        add(type, tracked, ElementsSerializer.of(type.getName(), Basis.sized(make), true));
+    private static Serializer set(String name, Class<?> type, IntFunction<Collection<?>> make) {
+        return ElementsSerializer.of(type, name, Basis.sized(make), true);
     }
 
-    private static void map(Class<?> type, @Nullable Class<?> tracked, IntFunction<Map<?, ?>> make) {
-        add(type, tracked, EntriesSerializer.of(type.getName(), Basis.sized(make)));
+    private static Serializer map(String name, Class<?> type, IntFunction<Map<?, ?>> make) {
+        return EntriesSerializer.of(type, name, Basis.sized(make));
     }
 
-    private static void sortedMap(
-            Class<?> type, @Nullable Class<?> tracked, Function<@Nullable Comparator<Object>, SortedMap<?, ?>> make) {
-        add(
-                type,
-                tracked,
-                EntriesSerializer.of(
-                        type.getName(),
-                        new Basis<SortedMap<?, ?>>(
-                                COMPARATOR,
-                                (map, to) -> to.putReference(map.comparator()),
-                                (from, size) -> make.apply(comparator(from)))));
+    private static Serializer sortedMap(
+            String name, Class<?> type, Function<@Nullable Comparator<Object>, SortedMap<?, ?>> make) {
+        Basis<SortedMap<?, ?>> basis = new Basis<>(
+                COMPARATOR,
+                (map, to) -> to.putReference(map.comparator()),
+                (from, size) -> make.apply(comparator(from)));
+        return EntriesSerializer.of(type, name, basis);
     }
 
-    private static void sortedSet(
-            Class<?> type, @Nullable Class<?> tracked, Function<@Nullable Comparator<Object>, SortedSet<?>> make) {
-        add(
-                type,
-                tracked,
-                ElementsSerializer.of(
-                        type.getName(),
-                        new Basis<SortedSet<?>>(
-                                COMPARATOR,
-                                (set, to) -> to.putReference(set.comparator()),
-                                (from, size) -> make.apply(comparator(from))),
-                        true));
+    private static Serializer sortedSet(
+            String name, Class<?> type, Function<@Nullable Comparator<Object>, SortedSet<?>> make) {
+        Basis<SortedSet<?>> basis = new Basis<>(
+                COMPARATOR,
+                (set, to) -> to.putReference(set.comparator()),
+                (from, size) -> make.apply(comparator(from)));
+        return ElementsSerializer.of(type, name, basis, true);
     }
 
     @SuppressWarnings("unchecked") // The comparator was saved with the elements that it compares.
     private static @Nullable Comparator<Object> comparator(StateReader from) {
         return (@Nullable Comparator<Object>) from.takeReference();
-    }
-
-    private static void add(Class<?> type, @Nullable Class<?> tracked, Function<Class<?>, Serializer> serializer) {
-        Serializer made = serializer.apply(tracked == null ? type : tracked);
-        ALL.put(type, made);
-        if (tracked != null) {
-            ALL.put(tracked, made);
-        }
     }
 }

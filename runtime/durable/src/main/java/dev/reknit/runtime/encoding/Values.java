@@ -7,7 +7,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Currency;
-import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -17,136 +16,157 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The serializers of JDK value types, except those in {@link Times}. */
 final class Values {
-    static final Map<Class<?>, Serializer> ALL = new HashMap<>();
-
-    static {
-        box(Boolean.class, (value, to) -> to.putTag(value ? Tag.TRUE : Tag.FALSE));
-        box(Byte.class, (value, to) -> {
-            to.putTag(Tag.BYTE);
-            to.putByte(value);
-        });
-        box(Short.class, (value, to) -> {
-            to.putTag(Tag.SHORT);
-            to.putShort(value);
-        });
-        box(Character.class, (value, to) -> {
-            to.putTag(Tag.CHAR);
-            to.putChar(value);
-        });
-        box(Integer.class, (value, to) -> {
-            to.putTag(Tag.INT);
-            to.putInt(value);
-        });
-        box(Long.class, (value, to) -> {
-            to.putTag(Tag.LONG);
-            to.putLong(value);
-        });
-        box(Float.class, (value, to) -> {
-            to.putTag(Tag.FLOAT);
-            to.putFloat(Float.intBitsToFloat(Float.floatToIntBits(value)));
-        });
-        box(Double.class, (value, to) -> {
-            to.putTag(Tag.DOUBLE);
-            to.putDouble(Double.longBitsToDouble(Double.doubleToLongBits(value)));
-        });
-        box(String.class, (value, to) -> to.putText(value));
-    }
-
-    static {
-        add(BigInteger.class, "=bytes Ljava/lang/String;", (value, to) -> putWhole(value, to), from -> takeWhole(from));
-        add(
-                BigDecimal.class,
-                "=scale I\n=bytes Ljava/lang/String;",
-                (value, to) -> {
-                    to.putInt(value.scale());
-                    putWhole(value.unscaledValue(), to);
-                },
-                from -> {
-                    int scale = from.takeInt();
-                    return new BigDecimal(takeWhole(from), scale);
-                });
-        text(ALL, URI.class, URI.class.getName(), URI::create);
-        text(ALL, File.class, File.class.getName(), File::new);
-        text(ALL, Currency.class, Currency.class.getName(), Currency::getInstance);
-        add(
-                OptionalInt.class,
-                "=there Z\n=value I",
-                (value, to) -> {
-                    to.putBoolean(value.isPresent());
-                    to.putInt(value.orElse(0));
-                },
-                from -> from.takeBoolean()
-                        ? OptionalInt.of(from.takeInt())
-                        : none(from.takeInt(), OptionalInt.empty()));
-        add(
-                OptionalLong.class,
-                "=there Z\n=value J",
-                (value, to) -> {
-                    to.putBoolean(value.isPresent());
-                    to.putLong(value.orElse(0));
-                },
-                from -> from.takeBoolean()
-                        ? OptionalLong.of(from.takeLong())
-                        : none(from.takeLong(), OptionalLong.empty()));
-        add(
-                OptionalDouble.class,
-                "=there Z\n=value D",
-                (value, to) -> {
-                    to.putBoolean(value.isPresent());
-                    to.putDouble(value.orElse(0));
-                },
-                from -> from.takeBoolean()
-                        ? OptionalDouble.of(from.takeDouble())
-                        : none(from.takeDouble(), OptionalDouble.empty()));
-    }
-
-    static {
-        add(
-                UUID.class,
-                "=most J\n=least J",
-                (value, to) -> {
-                    to.putLong(value.getMostSignificantBits());
-                    to.putLong(value.getLeastSignificantBits());
-                },
-                from -> new UUID(from.takeLong(), from.takeLong()));
-        add(
-                Pattern.class,
-                "=regex Ljava/lang/String;\n=flags I",
-                (value, to) -> {
-                    to.putText(value.pattern());
-                    to.putInt(value.flags());
-                },
-                from -> Pattern.compile(from.takeText(), from.takeInt()));
-        add(
-                Locale.class,
-                "=language Ljava/lang/String;\n"
-                        + "=country Ljava/lang/String;\n"
-                        + "=variant Ljava/lang/String;\n"
-                        + "=tag Ljava/lang/String;",
-                (value, to) -> {
-                    to.putText(value.getLanguage());
-                    to.putText(value.getCountry());
-                    to.putText(value.getVariant());
-                    to.putText(value.toLanguageTag());
-                },
-                from -> locale(from.takeText(), from.takeText(), from.takeText(), from.takeText()));
-        constant("java.util.Collections.emptyList", Collections.emptyList());
-        constant("java.util.Collections.emptySet", Collections.emptySet());
-        constant("java.util.Collections.emptyMap", Collections.emptyMap());
-    }
-
     private Values() {}
+
+    /** Creates the serializer for a stored name or a class name; null if it is none of these values. */
+    static @Nullable Serializer create(String name) {
+        return switch (name) {
+            case "java.lang.Boolean" ->
+                new BoxSerializer<>(Boolean.class, (value, to) -> to.putTag(value ? Tag.TRUE : Tag.FALSE));
+            case "java.lang.Byte" ->
+                new BoxSerializer<>(Byte.class, (value, to) -> {
+                    to.putTag(Tag.BYTE);
+                    to.putByte(value);
+                });
+            case "java.lang.Short" ->
+                new BoxSerializer<>(Short.class, (value, to) -> {
+                    to.putTag(Tag.SHORT);
+                    to.putShort(value);
+                });
+            case "java.lang.Character" ->
+                new BoxSerializer<>(Character.class, (value, to) -> {
+                    to.putTag(Tag.CHAR);
+                    to.putChar(value);
+                });
+            case "java.lang.Integer" ->
+                new BoxSerializer<>(Integer.class, (value, to) -> {
+                    to.putTag(Tag.INT);
+                    to.putInt(value);
+                });
+            case "java.lang.Long" ->
+                new BoxSerializer<>(Long.class, (value, to) -> {
+                    to.putTag(Tag.LONG);
+                    to.putLong(value);
+                });
+            case "java.lang.Float" ->
+                new BoxSerializer<>(Float.class, (value, to) -> {
+                    to.putTag(Tag.FLOAT);
+                    to.putFloat(Float.intBitsToFloat(Float.floatToIntBits(value)));
+                });
+            case "java.lang.Double" ->
+                new BoxSerializer<>(Double.class, (value, to) -> {
+                    to.putTag(Tag.DOUBLE);
+                    to.putDouble(Double.longBitsToDouble(Double.doubleToLongBits(value)));
+                });
+            case "java.lang.String" -> new BoxSerializer<>(String.class, (value, to) -> to.putText(value));
+            default -> withFields(name);
+        };
+    }
+
+    private static @Nullable Serializer withFields(String name) {
+        return switch (name) {
+            case "java.math.BigInteger" ->
+                value(
+                        BigInteger.class,
+                        "=bytes Ljava/lang/String;",
+                        (value, to) -> putWhole(value, to),
+                        from -> takeWhole(from));
+            case "java.math.BigDecimal" ->
+                value(
+                        BigDecimal.class,
+                        "=scale I\n=bytes Ljava/lang/String;",
+                        (value, to) -> {
+                            to.putInt(value.scale());
+                            putWhole(value.unscaledValue(), to);
+                        },
+                        from -> {
+                            int scale = from.takeInt();
+                            return new BigDecimal(takeWhole(from), scale);
+                        });
+            case "java.net.URI" -> text(URI.class, name, URI::create);
+            case "java.io.File" -> text(File.class, name, File::new);
+            case "java.util.Currency" -> text(Currency.class, name, Currency::getInstance);
+            case "java.util.OptionalInt" ->
+                value(
+                        OptionalInt.class,
+                        "=there Z\n=value I",
+                        (value, to) -> {
+                            to.putBoolean(value.isPresent());
+                            to.putInt(value.orElse(0));
+                        },
+                        from -> from.takeBoolean()
+                                ? OptionalInt.of(from.takeInt())
+                                : none(from.takeInt(), OptionalInt.empty()));
+            case "java.util.OptionalLong" ->
+                value(
+                        OptionalLong.class,
+                        "=there Z\n=value J",
+                        (value, to) -> {
+                            to.putBoolean(value.isPresent());
+                            to.putLong(value.orElse(0));
+                        },
+                        from -> from.takeBoolean()
+                                ? OptionalLong.of(from.takeLong())
+                                : none(from.takeLong(), OptionalLong.empty()));
+            case "java.util.OptionalDouble" ->
+                value(
+                        OptionalDouble.class,
+                        "=there Z\n=value D",
+                        (value, to) -> {
+                            to.putBoolean(value.isPresent());
+                            to.putDouble(value.orElse(0));
+                        },
+                        from -> from.takeBoolean()
+                                ? OptionalDouble.of(from.takeDouble())
+                                : none(from.takeDouble(), OptionalDouble.empty()));
+            case "java.util.UUID" ->
+                value(
+                        UUID.class,
+                        "=most J\n=least J",
+                        (value, to) -> {
+                            to.putLong(value.getMostSignificantBits());
+                            to.putLong(value.getLeastSignificantBits());
+                        },
+                        from -> new UUID(from.takeLong(), from.takeLong()));
+            case "java.util.regex.Pattern" ->
+                value(
+                        Pattern.class,
+                        "=regex Ljava/lang/String;\n=flags I",
+                        (value, to) -> {
+                            to.putText(value.pattern());
+                            to.putInt(value.flags());
+                        },
+                        from -> Pattern.compile(from.takeText(), from.takeInt()));
+            case "java.util.Locale" ->
+                value(
+                        Locale.class,
+                        "=language Ljava/lang/String;\n"
+                                + "=country Ljava/lang/String;\n"
+                                + "=variant Ljava/lang/String;\n"
+                                + "=tag Ljava/lang/String;",
+                        (value, to) -> {
+                            to.putText(value.getLanguage());
+                            to.putText(value.getCountry());
+                            to.putText(value.getVariant());
+                            to.putText(value.toLanguageTag());
+                        },
+                        from -> locale(from.takeText(), from.takeText(), from.takeText(), from.takeText()));
+            case "java.util.Collections.emptyList", "java.util.Collections$EmptyList" ->
+                constant("java.util.Collections.emptyList", Collections.emptyList());
+            case "java.util.Collections.emptySet", "java.util.Collections$EmptySet" ->
+                constant("java.util.Collections.emptySet", Collections.emptySet());
+            case "java.util.Collections.emptyMap", "java.util.Collections$EmptyMap" ->
+                constant("java.util.Collections.emptyMap", Collections.emptyMap());
+            default -> null;
+        };
+    }
 
     private static <T> T none(Object passedOver, T empty) {
         return empty;
-    }
-
-    /** Registers a class that has its own {@link Tag}. */
-    private static <T> void box(Class<T> type, BiConsumer<T, StateWriter> put) {
-        ALL.put(type, new BoxSerializer<>(type, put));
     }
 
     /** Writes the two's-complement bytes as a Latin-1 string, which is much faster than decimal digits. */
@@ -169,23 +189,26 @@ final class Values {
     }
 
     /** Registers a class that is saved through {@code toString}, and parsed on recovery. */
-    static <T> void text(Map<Class<?>, Serializer> all, Class<?> type, String name, Function<String, T> parse) {
-        all.put(
+    static <T> Serializer text(Class<?> type, String name, Function<String, T> parse) {
+        return BuiltIn.<Object>value(
                 type,
-                BuiltIn.<Object>value(
-                        type,
-                        name,
-                        "=text Ljava/lang/String;",
-                        (value, to) -> to.putText(value.toString()),
-                        from -> parse.apply(from.takeText())));
+                name,
+                "=text Ljava/lang/String;",
+                (value, to) -> to.putText(value.toString()),
+                from -> parse.apply(from.takeText()));
     }
 
-    private static <T> void add(
+    /** Adds the serializer of such a class to a family. */
+    static <T> void text(Map<Class<?>, Serializer> all, Class<?> type, String name, Function<String, T> parse) {
+        all.put(type, text(type, name, parse));
+    }
+
+    private static <T> Serializer value(
             Class<T> type, String fields, BiConsumer<T, StateWriter> write, Function<StateReader, T> make) {
-        ALL.put(type, BuiltIn.value(type, type.getName(), fields, write, make));
+        return BuiltIn.value(type, type.getName(), fields, write, make);
     }
 
-    private static void constant(String name, Object value) {
-        ALL.put(value.getClass(), BuiltIn.value(value.getClass(), name, "", (any, to) -> {}, from -> value));
+    private static Serializer constant(String name, Object value) {
+        return BuiltIn.value(value.getClass(), name, "", (any, to) -> {}, from -> value);
     }
 }

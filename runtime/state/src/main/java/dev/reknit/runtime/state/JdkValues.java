@@ -7,7 +7,6 @@ import java.util.BitSet;
 import java.util.Calendar;
 import java.util.Date;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,87 +26,98 @@ import org.jspecify.annotations.Nullable;
 final class JdkValues {
     private JdkValues() {}
 
-    static void addTo(Map<String, Codec<?, ?>> byName, Map<String, Codec<?, ?>> byBase) {
-        atomics(byName);
-        texts(byName);
-        times(byName, byBase);
-        byName.put(
-                "java.util.Random",
-                new ValueCodec<Random, RandomPosition>(RandomPosition::of, (random, saved) -> saved.set(random)));
-        for (String each : List.of("Byte", "Char", "Short", "Int", "Long", "Float", "Double")) {
-            byBase.put("java.nio." + each + "Buffer", new ValueCodec<>(BufferState::of, BufferState::putBack));
-        }
+    static Codec<?, ?> atomicBoolean() {
+        return new ValueCodec<>(AtomicBoolean::get, AtomicBoolean::set);
     }
 
-    private static void atomics(Map<String, Codec<?, ?>> to) {
-        String atomic = "java.util.concurrent.atomic.";
-        to.put(atomic + "AtomicBoolean", new ValueCodec<>(AtomicBoolean::get, AtomicBoolean::set));
-        to.put(atomic + "AtomicInteger", new ValueCodec<>(AtomicInteger::get, AtomicInteger::set));
-        to.put(atomic + "AtomicLong", new ValueCodec<>(AtomicLong::get, AtomicLong::set));
-        to.put(
-                atomic + "AtomicIntegerArray",
-                new ValueCodec<AtomicIntegerArray, List<Integer>>(
-                        array -> IntStream.range(0, array.length())
-                                .mapToObj(array::get)
-                                .toList(),
-                        (array, saved) -> IntStream.range(0, array.length()).forEach(i -> array.set(i, saved.get(i)))));
-        to.put(
-                atomic + "AtomicLongArray",
-                new ValueCodec<AtomicLongArray, List<Long>>(
-                        array -> IntStream.range(0, array.length())
-                                .mapToObj(array::get)
-                                .toList(),
-                        (array, saved) -> IntStream.range(0, array.length()).forEach(i -> array.set(i, saved.get(i)))));
-        to.put(
-                atomic + "AtomicReference",
-                ElementsCodec.<AtomicReference<@Nullable Object>>slots(
-                        each -> new @Nullable Object[] {each.get()}, (each, saved) -> each.set(saved[0])));
-        to.put(
-                atomic + "AtomicReferenceArray",
-                ElementsCodec.<AtomicReferenceArray<@Nullable Object>>slots(
-                        array -> IntStream.range(0, array.length())
-                                .mapToObj(array::get)
-                                .toArray(),
-                        (array, saved) -> IntStream.range(0, saved.length).forEach(i -> array.set(i, saved[i]))));
-        to.put(
-                atomic + "AtomicMarkableReference",
-                new ValueCodec<AtomicMarkableReference<@Nullable Object>, Tagged>(
-                        Tagged::of, (each, saved) -> each.set(saved.reference(), (boolean) saved.tag())));
-        to.put(
-                atomic + "AtomicStampedReference",
-                new ValueCodec<AtomicStampedReference<@Nullable Object>, Tagged>(
-                        Tagged::of, (each, saved) -> each.set(saved.reference(), (int) saved.tag())));
-        to.put(atomic + "LongAdder", new ValueCodec<>(LongAdder::sum, (adder, sum) -> {
-            adder.reset();
-            adder.add(sum);
-        }));
-        to.put(atomic + "DoubleAdder", new ValueCodec<>(DoubleAdder::sum, (adder, sum) -> {
-            adder.reset();
-            adder.add(sum);
-        }));
+    static Codec<?, ?> atomicInteger() {
+        return new ValueCodec<>(AtomicInteger::get, AtomicInteger::set);
     }
 
-    private static void texts(Map<String, Codec<?, ?>> to) {
-        to.put(
-                "java.lang.StringBuilder",
-                new ValueCodec<>(StringBuilder::toString, (text, saved) -> text.replace(0, text.length(), saved)));
-        to.put(
-                "java.lang.StringBuffer",
-                new ValueCodec<>(StringBuffer::toString, (text, saved) -> text.replace(0, text.length(), saved)));
-        to.put("java.util.BitSet", new ValueCodec<BitSet, BitSet>(bits -> (BitSet) bits.clone(), (bits, saved) -> {
+    static Codec<?, ?> atomicLong() {
+        return new ValueCodec<>(AtomicLong::get, AtomicLong::set);
+    }
+
+    static Codec<?, ?> atomicIntegerArray() {
+        return new ValueCodec<AtomicIntegerArray, List<Integer>>(
+                array -> IntStream.range(0, array.length()).mapToObj(array::get).toList(),
+                (array, saved) -> IntStream.range(0, array.length()).forEach(i -> array.set(i, saved.get(i))));
+    }
+
+    static Codec<?, ?> atomicLongArray() {
+        return new ValueCodec<AtomicLongArray, List<Long>>(
+                array -> IntStream.range(0, array.length()).mapToObj(array::get).toList(),
+                (array, saved) -> IntStream.range(0, array.length()).forEach(i -> array.set(i, saved.get(i))));
+    }
+
+    static Codec<?, ?> atomicReference() {
+        return ElementsCodec.<AtomicReference<@Nullable Object>>slots(
+                each -> new @Nullable Object[] {each.get()}, (each, saved) -> each.set(saved[0]));
+    }
+
+    static Codec<?, ?> atomicReferenceArray() {
+        return ElementsCodec.<AtomicReferenceArray<@Nullable Object>>slots(
+                array -> IntStream.range(0, array.length()).mapToObj(array::get).toArray(),
+                (array, saved) -> IntStream.range(0, saved.length).forEach(i -> array.set(i, saved[i])));
+    }
+
+    static Codec<?, ?> atomicMarkableReference() {
+        return new ValueCodec<AtomicMarkableReference<@Nullable Object>, Tagged>(
+                Tagged::of, (each, saved) -> each.set(saved.reference(), (boolean) saved.tag()));
+    }
+
+    static Codec<?, ?> atomicStampedReference() {
+        return new ValueCodec<AtomicStampedReference<@Nullable Object>, Tagged>(
+                Tagged::of, (each, saved) -> each.set(saved.reference(), (int) saved.tag()));
+    }
+
+    static Codec<?, ?> longAdder() {
+        return new ValueCodec<>(LongAdder::sum, (adder, sum) -> {
+            adder.reset();
+            adder.add(sum);
+        });
+    }
+
+    static Codec<?, ?> doubleAdder() {
+        return new ValueCodec<>(DoubleAdder::sum, (adder, sum) -> {
+            adder.reset();
+            adder.add(sum);
+        });
+    }
+
+    static Codec<?, ?> stringBuilder() {
+        return new ValueCodec<>(StringBuilder::toString, (text, saved) -> text.replace(0, text.length(), saved));
+    }
+
+    static Codec<?, ?> stringBuffer() {
+        return new ValueCodec<>(StringBuffer::toString, (text, saved) -> text.replace(0, text.length(), saved));
+    }
+
+    static Codec<?, ?> bitSet() {
+        return new ValueCodec<BitSet, BitSet>(bits -> (BitSet) bits.clone(), (bits, saved) -> {
             bits.clear();
             bits.or(saved);
-        }));
+        });
     }
 
-    private static void times(Map<String, Codec<?, ?>> to, Map<String, Codec<?, ?>> byBase) {
-        for (String each : List.of("java.util.Date", "java.sql.Date", "java.sql.Time")) {
-            to.put(each, new ValueCodec<>(Date::getTime, Date::setTime));
-        }
-        to.put("java.sql.Timestamp", new ValueCodec<Date, TimestampState>(TimestampState::of, TimestampState::putBack));
-        byBase.put(
-                "java.util.Calendar",
-                new ValueCodec<Calendar, Calendar>(each -> (Calendar) each.clone(), JdkValues::set));
+    static Codec<?, ?> timestamp() {
+        return new ValueCodec<Date, TimestampState>(TimestampState::of, TimestampState::putBack);
+    }
+
+    static Codec<?, ?> date() {
+        return new ValueCodec<>(Date::getTime, Date::setTime);
+    }
+
+    static Codec<?, ?> calendar() {
+        return new ValueCodec<Calendar, Calendar>(each -> (Calendar) each.clone(), JdkValues::set);
+    }
+
+    static Codec<?, ?> random() {
+        return new ValueCodec<Random, RandomPosition>(RandomPosition::of, (random, saved) -> saved.set(random));
+    }
+
+    static Codec<?, ?> buffer() {
+        return new ValueCodec<>(BufferState::of, BufferState::putBack);
     }
 
     private static void set(Calendar calendar, Calendar saved) {

@@ -10,7 +10,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -83,29 +82,33 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
     }
 
     private static PartLayout ofTracked(Class<?> type) {
-        for (Class<?> each : List.of(Collection.class, Map.class, Map.Entry.class)) {
-            if (each.isAssignableFrom(type)) {
-                Codec<?, ?> codec = Objects.requireNonNull(JdkCodecs.BY_INTERFACE.get(each.getName()));
-                return new PartLayout(Role.CONTAINER, List.of(codec));
-            }
+        if (Collection.class.isAssignableFrom(type)) {
+            return container(JdkCodecs.OTHER_COLLECTION);
         }
-        return IGNORED;
+        if (Map.class.isAssignableFrom(type)) {
+            return container(JdkCodecs.OTHER_MAP);
+        }
+        return Map.Entry.class.isAssignableFrom(type) ? container(JdkCodecs.OTHER_ENTRY) : IGNORED;
+    }
+
+    private static PartLayout container(JdkCodecs family) {
+        return new PartLayout(Role.CONTAINER, List.of(family.codec()));
     }
 
     private static PartLayout ofJdk(Class<?> type) {
         if (Buffer.class.isAssignableFrom(type)) {
             return new PartLayout(Role.BUFFER, List.of());
         }
-        Codec<?, ?> codec = Objects.requireNonNull(TypeRules.find(type)).codec();
-        if (codec == null) {
+        JdkCodecs family = Objects.requireNonNull(TypeRules.find(type)).family();
+        if (family == null) {
             return IGNORED;
         }
-        if (type == Optional.class || JdkCodecs.BY_INTERFACE.containsValue(codec)) {
-            return new PartLayout(Role.CONTAINER, List.of(codec));
+        if (family == JdkCodecs.OPTIONAL || family.reach() == TypeRules.Reach.JDK) {
+            return container(family);
         }
         boolean wraps =
                 type == ConcurrentHashMap.KeySetView.class || WRAPPERS.stream().anyMatch(type.getName()::startsWith);
-        return new PartLayout(wraps ? Role.WRAPPER : Role.MUTABLE, List.of(codec));
+        return new PartLayout(wraps ? Role.WRAPPER : Role.MUTABLE, List.of(family.codec()));
     }
 
     private static PartLayout ofApplication(Class<?> type) {

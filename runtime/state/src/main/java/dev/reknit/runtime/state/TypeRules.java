@@ -3,6 +3,7 @@ package dev.reknit.runtime.state;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.StringTokenizer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +31,15 @@ final class TypeRules {
      *
      * @param kind {@link Kind#UNKNOWN} for a class that has no state itself, but whose subclasses may
      * @param reason why the type is rejected; otherwise empty
-     * @param codec saves its contents, if it is captured
+     * @param family has the codec for its contents, if it is captured
      */
     record Rule(
-            Kind kind, Reach reach, String reason, @Nullable Codec<?, ?> codec) {}
+            Kind kind, Reach reach, String reason, @Nullable JdkCodecs family) {
+        @Nullable
+        Codec<?, ?> codec() {
+            return family == null ? null : family.codec();
+        }
+    }
 
     static {
         // Immutable.
@@ -78,14 +84,12 @@ final class TypeRules {
             java.util.concurrent.atomic.AtomicReferenceFieldUpdater
             """);
         // Classes that have no state of their own.
-        for (String each : names("""
+        add(new Rule(Kind.UNKNOWN, Reach.EXACT, "", null), """
             java.lang.Object java.lang.Number java.lang.Record java.lang.Enum java.util.AbstractCollection java.util.AbstractList
             java.util.AbstractSequentialList java.util.AbstractSet java.util.AbstractQueue java.util.AbstractMap
             java.util.EventObject java.util.Dictionary java.time.Clock java.time.ZoneId
             java.time.chrono.AbstractChronology
-            """)) {
-            RULES.put(each, new Rule(Kind.UNKNOWN, Reach.EXACT, "", null));
-        }
+            """);
     }
 
     static {
@@ -118,27 +122,25 @@ final class TypeRules {
             java.util.concurrent.atomic.LongAccumulator java.util.concurrent.atomic.DoubleAccumulator
             java.text.Format java.text.BreakIterator
             """);
-        JdkCodecs.BY_NAME.forEach((name, codec) -> RULES.put(name, new Rule(Kind.CAPTURED, Reach.EXACT, "", codec)));
-        JdkCodecs.BY_BASE.forEach((name, codec) -> RULES.put(name, new Rule(Kind.CAPTURED, Reach.ALL, "", codec)));
-        JdkCodecs.BY_INTERFACE.forEach((name, codec) -> RULES.put(name, new Rule(Kind.CAPTURED, Reach.JDK, "", codec)));
+        for (JdkCodecs each : JdkCodecs.values()) {
+            add(new Rule(Kind.CAPTURED, each.reach(), "", each), each.names());
+        }
     }
 
     private TypeRules() {}
 
     private static void share(Reach reach, String names) {
-        for (String each : names(names)) {
-            RULES.put(each, new Rule(Kind.SHARED, reach, "", null));
-        }
+        add(new Rule(Kind.SHARED, reach, "", null), names);
     }
 
     private static void refuse(Reach reach, String reason, String names) {
-        for (String each : names(names)) {
-            RULES.put(each, new Rule(Kind.REFUSED, reach, reason, null));
-        }
+        add(new Rule(Kind.REFUSED, reach, reason, null), names);
     }
 
-    private static String[] names(String list) {
-        return list.trim().split("\\s+");
+    private static void add(Rule rule, String names) {
+        for (StringTokenizer each = new StringTokenizer(names); each.hasMoreTokens(); ) {
+            RULES.put(each.nextToken(), rule);
+        }
     }
 
     /** All rules; for tests. */
