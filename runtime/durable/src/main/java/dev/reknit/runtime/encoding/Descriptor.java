@@ -37,12 +37,13 @@ record Descriptor(
     /** Each load of an object compares its descriptors, so this skips {@link #fields}, which follow from the levels. */
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Descriptor that
-                && kind == that.kind
-                && contents == that.contents
-                && version == that.version
-                && constants.equals(that.constants)
-                && levels.equals(that.levels);
+        return this == other
+                || (other instanceof Descriptor that
+                        && kind == that.kind
+                        && contents == that.contents
+                        && version == that.version
+                        && constants.equals(that.constants)
+                        && levels.equals(that.levels));
     }
 
     @Override
@@ -54,7 +55,11 @@ record Descriptor(
         List<Shape.Field> fields = new ArrayList<>();
         for (boolean first : new boolean[] {true, false}) {
             for (Shape level : levels) {
-                level.fields().stream().filter(each -> each.isFinal() == first).forEach(fields::add);
+                for (Shape.Field each : level.fields()) {
+                    if (each.isFinal() == first) {
+                        fields.add(each);
+                    }
+                }
             }
         }
         return List.copyOf(fields);
@@ -72,7 +77,11 @@ record Descriptor(
 
     /** Returns the number of final fields, which an object receives when it is instantiated. */
     int finals() {
-        return (int) fields.stream().filter(Shape.Field::isFinal).count();
+        int count = 0;
+        while (count < fields.size() && fields.get(count).isFinal()) {
+            count++;
+        }
+        return count;
     }
 
     void write(StateWriter to) {

@@ -7,8 +7,10 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,24 @@ import org.jspecify.annotations.Nullable;
  * constructed object, it already exists and cannot be replaced.
  */
 final class FinalFields {
+    /** The saved final fields of a class and its superclasses; null for a name that several of them have. */
+    private static final ClassValue<Map<String, @Nullable Field>> BY_NAME = new ClassValue<>() {
+        @Override
+        protected Map<String, @Nullable Field> computeValue(Class<?> type) {
+            Map<String, @Nullable Field> fields = new HashMap<>();
+            for (Class<?> level = type; level != null; level = level.getSuperclass()) {
+                for (Field each : level.getDeclaredFields()) {
+                    if ((each.getModifiers() & (Modifier.FINAL | Modifier.STATIC | Modifier.TRANSIENT))
+                                    == Modifier.FINAL
+                            && !each.isAnnotationPresent(Ephemeral.class)) {
+                        fields.put(each.getName(), fields.containsKey(each.getName()) ? null : each);
+                    }
+                }
+            }
+            return fields;
+        }
+    };
+
     private FinalFields() {}
 
     /**
@@ -118,7 +138,7 @@ final class FinalFields {
             int to = in.at;
             Field field = each.letter() == 'L' && saved.bytes[from] == Tag.OBJECT
                     ? null
-                    : field(there.getClass(), each.name());
+                    : BY_NAME.get(there.getClass()).get(each.name());
             in.at = from;
             if (field != null && differs(field, there, in, each.letter())) {
                 names.add(field.getDeclaringClass().getSimpleName() + '.' + field.getName());
@@ -126,22 +146,6 @@ final class FinalFields {
             in.at = to;
         }
         return names;
-    }
-
-    /** Null unless there is exactly one final field of the state with that name. */
-    private static @Nullable Field field(Class<?> type, String name) {
-        List<Field> found = new ArrayList<>(1);
-        for (Class<?> level = type; level != null; level = level.getSuperclass()) {
-            for (Field each : level.getDeclaredFields()) {
-                if (each.getName().equals(name)
-                        && (each.getModifiers() & (Modifier.FINAL | Modifier.STATIC | Modifier.TRANSIENT))
-                                == Modifier.FINAL
-                        && !each.isAnnotationPresent(Ephemeral.class)) {
-                    found.add(each);
-                }
-            }
-        }
-        return found.size() == 1 ? found.get(0) : null;
     }
 
     /**

@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 final class IdentityTable {
     private static final int FEWEST_BITS = 4;
 
+    // Most states have no untracked part, so the first entry allocates the arrays.
+    private static final long[] NO_INDEX = new long[2];
+    private static final long[] NO_LONGS = {};
+    private static final @Nullable Object[] NO_OBJECTS = {};
+
     /**
      * Spreads a hash into the upper bits, which select the bucket: 2^32 divided by the golden ratio (Knuth, The Art of
      * Computer Programming, 6.4).
@@ -23,19 +28,19 @@ final class IdentityTable {
      * An open-addressing index. An entry has the hash in its upper half and the position plus one in its lower half; 0
      * is an empty bucket. The upper bits select the bucket, so a resize fills the new index sequentially.
      */
-    private long[] index = new long[1 << FEWEST_BITS];
+    private long[] index = NO_INDEX;
 
     /** The right shift that turns a hash into a bucket. */
-    private int shift = Integer.SIZE - FEWEST_BITS;
+    private int shift = Integer.SIZE - 1;
 
     /**
      * The first {@link #let} entries are {@link Known} references, and the others are the objects themselves. The
      * length is the capacity of the index.
      */
-    private @Nullable Object[] objects = new @Nullable Object[most(index.length)];
+    private @Nullable Object[] objects = NO_OBJECTS;
 
-    private long[] numbers = new long[objects.length];
-    private long[] prints = new long[objects.length];
+    private long[] numbers = NO_LONGS;
+    private long[] prints = NO_LONGS;
     private int count;
 
     /** The number of entries that are held weakly. */

@@ -65,7 +65,11 @@ final class StoredClass {
             if (known == null) {
                 known = new UnknownSerializer(descriptor);
             }
-            route = FieldMapping.between(descriptor, known.type().getName(), known.shapes());
+            boolean isUnchanged =
+                    known instanceof SaveableSerializer && known.descriptor().equals(descriptor);
+            route = isUnchanged
+                    ? null
+                    : FieldMapping.between(descriptor, known.type().getName(), known.shapes());
             serializer = known;
         }
         return known;

@@ -91,7 +91,7 @@ final class StoredGraph {
             throw in.damaged("descriptions of classes from " + from + " on, after " + classes.size());
         }
         for (int i = from; !in.atEnd(); i++) {
-            Descriptor descriptor = Descriptor.read(in);
+            Descriptor descriptor = RecentDescriptors.read(in);
             if (i == classes.size()) {
                 classes.add(new StoredClass(descriptor));
             } else if (!classes.get(i).descriptor.equals(descriptor)) {

@@ -188,7 +188,7 @@ final class Values {
                 : new Locale(language, country, variant);
     }
 
-    /** Registers a class that is saved through {@code toString}, and parsed on recovery. */
+    /** Creates the serializer of a class that is saved through {@code toString}, and parsed on recovery. */
     static <T> Serializer text(Class<?> type, String name, Function<String, T> parse) {
         return BuiltIn.<Object>value(
                 type,

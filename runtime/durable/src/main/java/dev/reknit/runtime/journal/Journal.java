@@ -41,13 +41,12 @@ public final class Journal {
     private final String name;
     private final @Nullable String key;
     private final JournaledMethods methods;
-    private final Arguments arguments = new Arguments();
-    private final Identities identities = new Identities();
-    private final Done done = new Done();
-    private final long seed = ThreadLocalRandom.current().nextLong();
 
-    /** Those of one call after the other. */
-    private final RecordedInputs inputs = new RecordedInputs(seed);
+    /** Null until the first command: an object that logs effects needs none of it. */
+    private @Nullable CommandBuffers buffers;
+
+    /** The classes that arguments may have; null until the object is recovered. */
+    private @Nullable StateTypes argumentTypes;
 
     private long calls;
 
@@ -56,11 +55,6 @@ public final class Journal {
 
     /** The last call that was within no other scope, to be used again. */
     private @Nullable CommandCall outermost;
-
-    /** Made once, since each call needs them. */
-    private final RecordWriter writeCall = to -> arguments.writeTo(to, null, identities);
-
-    private final LongConsumer noteCall = this::noteCall;
 
     /** How many classes the log knows by the last declaration; -1 if there has to be one before the next entry. */
     private int declared = -1;
@@ -78,6 +72,17 @@ public final class Journal {
 
     /** Whether the entry that is run again is of {@link RecordType#CALL}, which has another hash. */
     private boolean ofFirstVersion;
+
+    /** The objects that all commands reuse, so that a call allocates nothing. */
+    private final class CommandBuffers {
+        private final Arguments arguments = new Arguments();
+        private final Identities identities = new Identities();
+        private final Done done = new Done();
+        private final long seed = ThreadLocalRandom.current().nextLong();
+        private final RecordedInputs inputs = new RecordedInputs(seed);
+        private final RecordWriter writeCall = to -> arguments.writeTo(to, null, identities);
+        private final LongConsumer noteCall = Journal.this::noteCall;
+    }
 
     /**
      * Creates a journal that refuses calls until it is {@link #open opened}.
@@ -146,7 +151,10 @@ public final class Journal {
             StateTypes types,
             LongFunction<@Nullable Object> objects,
             ReplayListener listener) {
-        arguments.allow(types);
+        argumentTypes = types;
+        if (buffers != null) {
+            buffers.arguments.allow(types);
+        }
         LoggedObject there = records.logged();
         log.resume(number, there, hash);
         if (there == null) {
@@ -155,7 +163,9 @@ public final class Journal {
         if (there.last() > after && store().failure() == null) {
             store().awaitDurable(there.last()); // Another object with this name may have lived in this process.
         }
-        ReplayResult result = new Replay(this, self, there, after, types, objects, listener).run(records);
+        ReplayResult result = there.last() > after
+                ? new Replay(this, self, there, after, types, objects, listener).run(records)
+                : ReplayResult.NONE;
         index.recovered(there);
         return result;
     }
@@ -286,12 +296,12 @@ public final class Journal {
             log.checkOpen(method);
         }
         RecordedInputs shared = current.shared();
-        return shared == null ? inputs.renew(Digest.mix(seed, calls)) : shared.next();
+        return shared == null ? buffers().inputs.renew(Digest.mix(buffers().seed, calls)) : shared.next();
     }
 
     /** Of the call that goes on, unless it is made again or by replicas. */
     public RecordedInputs inputs() {
-        return inputs;
+        return buffers().inputs;
     }
 
     public @Nullable CommandCall outermost() {
@@ -345,7 +355,7 @@ public final class Journal {
 
     /** Takes the arguments of the next entry. */
     public StateWriter arguments(JournaledMethod method) {
-        return arguments.begin(method);
+        return buffers().arguments.begin(method);
     }
 
     /**
@@ -355,9 +365,10 @@ public final class Journal {
      * @throws StoreException if the store has ended
      */
     public void prepare(JournaledMethod method, JournalOwner owner, UndoLog log) {
-        identities.begin(owner, log);
-        arguments.end(identities);
-        int length = Entry.BYTES + RecordType.SECRET_BYTES + identities.length() + arguments.length();
+        CommandBuffers call = buffers();
+        call.identities.begin(owner, log);
+        call.arguments.end(call.identities);
+        int length = Entry.BYTES + RecordType.SECRET_BYTES + call.identities.length() + call.arguments.length();
         if (length > this.log.maxRecordBytes()) {
             throw new StateCaptureException(
                     "The arguments of " + method + " on " + this + " take " + length
@@ -367,7 +378,7 @@ public final class Journal {
                     null);
         }
         this.log.checkWritable(method);
-        if (declaredClasses() != arguments.classes()) {
+        if (declaredClasses() != call.arguments.classes()) {
             try {
                 declare();
             } catch (StoreException unwritten) {
@@ -382,19 +393,40 @@ public final class Journal {
      * @throws StoreException if it cannot be written; it is not there then, and the call is to be taken back
      */
     public long append(JournaledMethod method, RecordedInputs moment) {
+        CommandBuffers call = buffers();
         try {
             Region asked = moment.regionIfAsked();
             if (asked != null && !asked.equals(region)) {
                 region = asked;
                 declare();
             }
-            Entry.write(arguments.entry(), number(), method.number(), moment, hash(), done.after(), done.collections());
+            Entry.write(
+                    call.arguments.entry(),
+                    number(),
+                    method.number(),
+                    moment,
+                    hash(),
+                    call.done.after(),
+                    call.done.collections());
             UuidSecret secret = moment.secretIfUsed();
-            RecordWriter record = secret == null ? writeCall : to -> arguments.writeTo(to, secret, identities);
-            return log.append(RecordType.RETURNED, record, noteCall);
+            RecordWriter record =
+                    secret == null ? call.writeCall : to -> call.arguments.writeTo(to, secret, call.identities);
+            return log.append(RecordType.RETURNED, record, call.noteCall);
         } catch (StoreException unwritten) {
             throw log.notMade(method, unwritten);
         }
+    }
+
+    private CommandBuffers buffers() {
+        CommandBuffers known = buffers;
+        if (known == null) {
+            known = new CommandBuffers();
+            if (argumentTypes != null) {
+                known.arguments.allow(argumentTypes);
+            }
+            buffers = known;
+        }
+        return known;
     }
 
     private void noteCall(long position) {
@@ -418,15 +450,17 @@ public final class Journal {
 
     /** The objects that the call which was prepared last was given, but for those of the state. */
     public List<Object> given() {
-        return identities.without(arguments.objects());
+        CommandBuffers call = buffers();
+        return call.identities.without(call.arguments.objects());
     }
 
     private void declare() {
+        CommandBuffers call = buffers();
         int known = declaredClasses();
         log.declare(
                 Declaration.of(number(), known < 0, name, key, methods, region),
-                arguments.describe(Math.max(known, 0)));
-        declared = arguments.classes();
+                call.arguments.describe(Math.max(known, 0)));
+        declared = call.arguments.classes();
     }
 
     private int declaredClasses() {
@@ -447,12 +481,12 @@ public final class Journal {
 
     /** What the last call did is now part of the state. */
     public void keepDone() {
-        hash(done.after());
+        hash(buffers().done.after());
     }
 
     /** What the call did that returned last. */
     public Done lastDone() {
-        return done;
+        return buffers().done;
     }
 
     Store store() {

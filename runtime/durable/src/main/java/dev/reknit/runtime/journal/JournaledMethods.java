@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,16 +43,17 @@ public final class JournaledMethods {
         JournaledMethods found = new JournaledMethods(lookup);
         Map<String, Integer> overrides = new HashMap<>();
         Set<String> bridged = new HashSet<>();
-        for (Class<?> each = lookup.lookupClass(); each != null; each = each.getSuperclass()) {
+        for (Class<?> each = lookup.lookupClass(); each != null && each != Object.class; each = each.getSuperclass()) {
             for (Method method : sorted(each)) {
                 int below = overrides.merge(signature(method), 1, Integer::sum) - 1;
                 int overridden = Modifier.isPrivate(method.getModifiers()) ? 0 : below;
                 found.add(method, overridden, bridged.contains(signature(method)), lookup);
             }
-            Stream.of(each.getDeclaredMethods())
-                    .filter(Method::isBridge)
-                    .map(JournaledMethods::signature)
-                    .forEach(bridged::add);
+            for (Method method : each.getDeclaredMethods()) {
+                if (method.isBridge()) {
+                    bridged.add(signature(method));
+                }
+            }
         }
         return found;
     }

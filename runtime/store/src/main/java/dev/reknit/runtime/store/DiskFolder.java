@@ -6,6 +6,8 @@ import dev.reknit.runtime.internal.Locations;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
@@ -14,10 +16,11 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 
 /**
  * A folder on a disk, locked against other processes and other openers in this one. On POSIX systems, only the owner
@@ -147,13 +150,19 @@ public final class DiskFolder implements Folder {
     @Override
     public List<String> list() throws IOException {
         return IoThread.call(() -> {
-            try (Stream<Path> files = Files.list(path)) {
-                return files.filter(each -> !Files.isDirectory(each))
-                        .map(each -> each.getFileName().toString())
-                        .filter(each -> !each.equals(FolderLock.NAME))
-                        .sorted()
-                        .toList();
+            List<String> names = new ArrayList<>();
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(path)) {
+                for (Path each : files) {
+                    String name = each.getFileName().toString();
+                    if (!Files.isDirectory(each) && !name.equals(FolderLock.NAME)) {
+                        names.add(name);
+                    }
+                }
+            } catch (DirectoryIteratorException failure) {
+                throw failure.getCause();
             }
+            Collections.sort(names);
+            return List.copyOf(names);
         });
     }
 

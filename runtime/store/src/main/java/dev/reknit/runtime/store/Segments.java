@@ -2,8 +2,9 @@ package dev.reknit.runtime.store;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Names and creates segment files. */
@@ -34,20 +35,22 @@ final class Segments {
 
     /** Returns the numbers in the file names with a suffix, in ascending order. Other names are ignored. */
     static List<Long> numbers(Folder folder, String suffix) throws IOException {
-        return folder.list().stream()
-                .map(each -> number(each, suffix))
-                .flatMapToLong(OptionalLong::stream)
-                .sorted()
-                .boxed()
-                .toList();
+        List<Long> numbers = new ArrayList<>();
+        for (String each : folder.list()) {
+            if (isNumbered(each, suffix)) {
+                numbers.add(Long.parseLong(each.substring(0, DIGITS)));
+            }
+        }
+        Collections.sort(numbers);
+        return List.copyOf(numbers);
     }
 
-    private static OptionalLong number(String name, String suffix) {
-        boolean ours = name.length() == DIGITS + suffix.length()
-                && name.endsWith(suffix)
-                && name.chars().limit(DIGITS).allMatch(each -> each >= '0' && each <= '9')
-                && name.compareTo(LARGEST) <= 0;
-        return ours ? OptionalLong.of(Long.parseLong(name.substring(0, DIGITS))) : OptionalLong.empty();
+    private static boolean isNumbered(String name, String suffix) {
+        boolean is = name.length() == DIGITS + suffix.length() && name.endsWith(suffix) && name.compareTo(LARGEST) <= 0;
+        for (int i = 0; is && i < DIGITS; i++) {
+            is = name.charAt(i) >= '0' && name.charAt(i) <= '9';
+        }
+        return is;
     }
 
     /**

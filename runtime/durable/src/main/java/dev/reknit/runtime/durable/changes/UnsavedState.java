@@ -52,6 +52,9 @@ public final class UnsavedState implements ObjectTable.Listener {
     /** The buffers of the last record, unless they are large. It is verified before they are overwritten. */
     private @Nullable EncodedCheckpoint reusable;
 
+    /** An object that is loaded for one call would keep its buffers in vain, so the first ones are dropped. */
+    private boolean hasEncodedRecord;
+
     /** The last part number before the record whose outcome is still open. */
     private long numberedBefore = Long.MAX_VALUE;
 
@@ -318,7 +321,8 @@ public final class UnsavedState implements ObjectTable.Listener {
         EncodedRecords records = new EncodedRecords();
         EncodedCheckpoint fresh =
                 new EncodedCheckpoint(records, GraphEncoding.forLog(table, records, whole, object().lock()));
-        reusable = whole ? null : fresh;
+        reusable = whole || !hasEncodedRecord ? null : fresh;
+        hasEncodedRecord = true;
         return fresh;
     }
 

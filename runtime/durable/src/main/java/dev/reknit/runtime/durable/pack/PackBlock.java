@@ -15,9 +15,11 @@ final class PackBlock {
     private final ByteBuffer from;
     private int flags;
     private String name = "";
-    private @Nullable ByteBuffer key;
-    private ByteBuffer classes = PackEntry.EMPTY;
-    private ByteBuffer body = PackEntry.EMPTY;
+
+    // The offsets of the current entry's fields. A search skips many entries, and slices only the one that it returns.
+    private int keyAt;
+    private int classesAt = -1;
+    private int bodyAt;
 
     PackBlock(ByteBuffer from) {
         this.from = from;
@@ -47,7 +49,7 @@ final class PackBlock {
     /** Returns null at the end. */
     @Nullable
     PackEntry next() {
-        return advance() ? entry(new Identity(name, key == null ? null : PackBytes.decode(key))) : null;
+        return advance() ? entry(new Identity(name, hasKey() ? PackBytes.decode(field(keyAt)) : null)) : null;
     }
 
     /** Returns null if the rest of the block has no entry of an object. */
@@ -56,7 +58,7 @@ final class PackBlock {
         String text = identity.key();
         ByteBuffer wanted = text == null ? null : PackBytes.encode(text);
         while (advance()) {
-            if (Objects.equals(key, wanted) && name.equals(identity.name())) {
+            if ((wanted == null ? !hasKey() : isKey(wanted)) && name.equals(identity.name())) {
                 return entry(identity);
             }
         }
@@ -69,13 +71,47 @@ final class PackBlock {
         }
         flags = PackBytes.count(from);
         name = (flags & HAS_NAME) == 0 ? name : PackBytes.decode(PackBytes.slice(from));
-        key = (flags & HAS_KEY) == 0 ? null : PackBytes.slice(from);
-        classes = (flags & HAS_CLASSES) == 0 ? classes : PackBytes.slice(from);
-        body = PackBytes.slice(from);
+        keyAt = hasKey() ? skipField() : -1;
+        classesAt = (flags & HAS_CLASSES) == 0 ? classesAt : skipField();
+        bodyAt = skipField();
         return true;
     }
 
+    private boolean hasKey() {
+        return (flags & HAS_KEY) != 0;
+    }
+
+    private boolean isKey(ByteBuffer wanted) {
+        if (!hasKey()) {
+            return false;
+        }
+        int next = from.position();
+        boolean same = PackBytes.count(from.position(keyAt)) == wanted.limit();
+        for (int i = wanted.limit() - 1; same && i >= 0; i--) { // Neighbours differ at the end.
+            same = from.get(from.position() + i) == wanted.get(i);
+        }
+        from.position(next);
+        return same;
+    }
+
+    /** Returns the offset of the field that it has skipped. */
+    private int skipField() {
+        int at = from.position();
+        int length = PackBytes.count(from);
+        Objects.checkFromIndexSize(0, length, from.remaining());
+        from.position(from.position() + length);
+        return at;
+    }
+
+    private ByteBuffer field(int at) {
+        int next = from.position();
+        ByteBuffer field = PackBytes.slice(from.position(at));
+        from.position(next);
+        return field;
+    }
+
     private PackEntry entry(Identity identity) {
-        return new PackEntry(identity, (flags & MAY_HAVE_MESSAGES) != 0, classes, body);
+        ByteBuffer classes = classesAt < 0 ? PackEntry.EMPTY : field(classesAt);
+        return new PackEntry(identity, (flags & MAY_HAVE_MESSAGES) != 0, classes, field(bodyAt));
     }
 }

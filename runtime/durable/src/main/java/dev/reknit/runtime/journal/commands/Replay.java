@@ -93,9 +93,7 @@ public final class Replay implements RecordReader {
      * @throws StoreException if the log cannot be read
      */
     public ReplayResult run(RecordSource records) {
-        if (logged.last() > after) {
-            CurrentCall.ofThread().apart(() -> records.read(after, this));
-        }
+        CurrentCall.ofThread().apart(() -> records.read(after, this));
         return new ReplayResult(done, diverged);
     }
 
