@@ -60,10 +60,12 @@ final class EagerObjects {
         if (!searched) {
             searched = true;
             Set<StoredClass> types = new HashSet<>(records);
-            stored.classes().stream()
-                    .filter(each -> Form.isEager(each.descriptor)
-                            || (each.fields().isEmpty() && HASHING.contains(each.descriptor.name())))
-                    .forEach(types::add);
+            for (StoredClass each : stored.classes()) {
+                if (Form.isEager(each.descriptor)
+                        || (each.fields().isEmpty() && HASHING.contains(each.descriptor.name()))) {
+                    types.add(each);
+                }
+            }
             for (int slot = 0; !types.isEmpty() && slot < stored.slots().count(); slot++) {
                 boolean isThere = stored.slots().classes[slot] != 0;
                 if (isThere

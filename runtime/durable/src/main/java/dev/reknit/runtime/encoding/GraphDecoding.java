@@ -227,7 +227,7 @@ public final class GraphDecoding {
 
     /** Returns the final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
     public List<String> differingFinalFields() {
-        return differing.stream().distinct().toList();
+        return differing.isEmpty() ? List.of() : differing.stream().distinct().toList();
     }
 
     /** Returns the types of the maps and sets that lost entries because some of their keys have become equal. */

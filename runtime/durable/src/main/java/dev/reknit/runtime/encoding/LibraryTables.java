@@ -30,6 +30,9 @@ final class LibraryTables {
      * @param broken receives the class names of those that still do not, since they are unmodifiable
      */
     boolean rehash(Consumer<String> broken) {
+        if (recovered.isEmpty()) {
+            return false;
+        }
         List<Object> stale =
                 recovered.stream().filter(each -> !findsItsKeys(each)).toList();
         recovered.clear();

@@ -93,4 +93,18 @@ record Shape(String name, List<String> formerNames, List<Field> fields) {
         constant.setAccessible(true);
         return parse(String.valueOf(constant.get(null)));
     }
+
+    // Written out, since the generated methods take 20 ms to link.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Shape that
+                && name.equals(that.name)
+                && fields.equals(that.fields)
+                && formerNames.equals(that.formerNames);
+    }
+
+    @Override
+    public int hashCode() {
+        return name.hashCode();
+    }
 }

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -43,6 +44,17 @@ public final class LogIndex implements RecordReader {
         @Override
         public int compareTo(Named other) {
             return compare(name, key, other.name, other.key);
+        }
+
+        // Written out, since the generated methods take 20 ms to link.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Named that && name.equals(that.name) && Objects.equals(key, that.key);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * name.hashCode() + Objects.hashCode(key);
         }
     }
 

@@ -89,6 +89,15 @@ public final class UnsavedState implements ObjectTable.Listener {
     /** Starts tracking the objects that the constructor or replayed calls created. */
     public void startTracking(Object self) {
         pending.forgetUnlogged(); // The replayed calls are in the journal.
+        if (!hasCheckpoint() || !pending.changed().isEmpty() || !table.isSaved(self)) {
+            trackUnsaved(self);
+        }
+        table.letGo();
+        table.lookAtNew();
+    }
+
+    /** Encoding a part starts its tracking; the bytes are discarded. */
+    private void trackUnsaved(Object self) {
         long last = table.last();
         GraphEncoding encoding = new GraphEncoding(table, (type, bytes, length) -> {}, !hasCheckpoint());
         try {
@@ -103,8 +112,6 @@ public final class UnsavedState implements ObjectTable.Listener {
         } else {
             table.forget(encoding.written(), last);
         }
-        table.letGo();
-        table.lookAtNew();
     }
 
     /** Stops the background work. Called by any thread. */
