@@ -8,14 +8,15 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a record of {@link RecordType#DECLARATION} says of an object. Behind it stand the classes of the arguments.
+ * A record of {@link RecordType#DECLARATION}: an object's identity, and the methods that later entries refer to by
+ * number. The descriptors of the argument classes follow it.
  *
- * @param object the number of the object; in its first declaration 0, since that is the number which the record's position will be
- * @param isAnew whether the classes behind are all that entries from here on have; otherwise they come after those of the declaration before
- * @param name what objects of its class are called in the store
- * @param key what tells it from the others of its name; null if it is the only one
+ * @param object the number of the object; 0 in its first declaration, whose position becomes that number
+ * @param isAnew whether the descriptors replace those of earlier declarations; otherwise they are added to them
+ * @param name the name of the object's class in the store
+ * @param key the object's key; null if it is the only one of its name
  * @param methods by their numbers
- * @param region where the process of the calls behind it was; null if nothing says so
+ * @param region the time zone and locales of the following calls; null if they were not recorded
  * @hidden Internal; not part of the API.
  */
 public record Declaration(
@@ -30,13 +31,13 @@ public record Declaration(
     private static final int HAS_REGION = 4;
 
     /**
-     * A method as entries behind the declaration have it.
+     * A method as the following entries call it.
      *
-     * @param signature its {@link #descriptor}, and behind that the generic types of its parameters
+     * @param signature its {@link #descriptor}, followed by the generic types of its parameters
      * @param parameters their names
      */
     public record DeclaredMethod(String name, int version, String signature, List<String> parameters) {
-        /** Of its parameters and {@code void}, as in class files. */
+        /** Returns the method descriptor, with {@code void} as the return type. */
         public String descriptor() {
             return signature.substring(0, signature.indexOf(')') + 2);
         }
@@ -65,7 +66,7 @@ public record Declaration(
         return new Declaration(object, isAnew, name, key, declared, region);
     }
 
-    /** The number of the object, of a declaration that stands at a position. */
+    /** Returns the number of the object, given the position of this declaration. */
     public long objectAt(long position) {
         return object == 0 ? position : object;
     }
@@ -92,7 +93,7 @@ public record Declaration(
         }
     }
 
-    /** Reads one; the classes of the arguments remain in the buffer. */
+    /** Reads a declaration; the class descriptors remain in the buffer. */
     public static Declaration read(ByteBuffer from) {
         long object = from.getLong();
         int flags = from.get();

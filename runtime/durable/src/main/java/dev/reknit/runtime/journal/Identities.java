@@ -14,15 +14,15 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of the objects that a call was given, directly or not, are objects of the state: these are the same objects when it is made again. An entry
- * has the number of each in the state, in the place of a copy. For whoever has the object's lock.
+ * The objects reachable from a call's arguments that are parts of the state. An entry has the number of each instead of
+ * a copy, so a replay passes the same parts. Guarded by the object's lock.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Identities implements CallEncoding.Known {
     private static final int EACH = Integer.BYTES + Long.BYTES;
 
-    /** By their places among what was given, from 1 on; rising. */
+    /** The indexes of the parts among the reachable objects, from 1 on, in ascending order. */
     private int[] places = new int[4];
 
     private long[] numbers = new long[4];
@@ -33,7 +33,7 @@ public final class Identities implements CallEncoding.Known {
 
     Identities() {}
 
-    /** Begins with what the next call is given. */
+    /** Starts over for the next call. */
     void begin(JournalOwner owner, UndoLog log) {
         if (this.owner != owner || this.log != log) {
             this.owner = owner;
@@ -43,8 +43,9 @@ public final class Identities implements CallEncoding.Known {
     }
 
     /**
-     * An object that has no number yet may get one by a checkpoint that is written to the log. One that has a number is
-     * {@linkplain UndoLog#reachElement reached}, since the call can change it without reading the state.
+     * A part without a number may get one by a logged checkpoint. A part with a number is
+     * {@linkplain UndoLog#reachElement reported to the undo log}, since the call can change it without reading it from
+     * the state.
      */
     @Override
     public boolean has(Object object, long place) {
@@ -63,7 +64,7 @@ public final class Identities implements CallEncoding.Known {
         return true;
     }
 
-    /** The others of what was given. */
+    /** Returns those of the reachable objects that are not parts. */
     List<Object> without(List<Object> given) {
         if (count == 0) {
             return given;
@@ -83,7 +84,7 @@ public final class Identities implements CallEncoding.Known {
         return count == 0;
     }
 
-    /** How long they are in an entry. */
+    /** Returns the number of bytes that {@link #write} takes. */
     int length() {
         return Integer.BYTES + count * EACH;
     }
@@ -96,7 +97,7 @@ public final class Identities implements CallEncoding.Known {
         }
     }
 
-    /** Reads those of an entry: the numbers in the state by the places. */
+    /** Reads the part numbers of an entry, by index. */
     public static Map<Integer, Long> read(ByteBuffer from) {
         int count = from.getInt();
         Map<Integer, Long> found = count == 0 ? Map.of() : new HashMap<>();
@@ -107,11 +108,10 @@ public final class Identities implements CallEncoding.Known {
     }
 
     /**
-     * Finds the objects.
+     * Returns the parts with the given numbers, by index.
      *
-     * @param objects finds an object of the state by its number; null if that is not there
-     * @return by the places
-     * @throws ReplayException if one is not there
+     * @param objects finds a part of the state by its number; null if there is none
+     * @throws ReplayException if one is missing
      */
     public static Map<Integer, Object> find(
             Map<Integer, Long> numbers, LongFunction<@Nullable Object> objects, long position, EntryInvoker runner) {

@@ -26,11 +26,11 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Command logging for one durable object, on top of its {@link ObjectLog}. Its fields belong to whoever holds the object's lock, so that calls are
- * written in the order in which they are made.
+ * Command logging for one durable object, on top of its {@link ObjectLog}. Guarded by the object's lock, so calls are
+ * written in the order in which they run.
  *
- * <p>The <i>hash</i> stands for what the calls did: of each it mixes in what the undo log had of its changes, what it wrote, and its outcome. Each entry
- * bears the hash of all before it, so that running them again tells whether they did the same.
+ * <p>The <i>hash</i> summarizes the effects of all calls so far: for each, the old values in the undo log, the values
+ * that it wrote, and its result. Each entry has the hash of the calls before it, so a replay detects when it diverges.
  *
  * @hidden Internal; not part of the API.
  */
@@ -50,27 +50,32 @@ public final class Journal {
 
     private long calls;
 
-    /** The last record that {@linkplain #belongsToCall belongs to a call}. Read by callers without the lock; a later one only has them wait longer. */
+    /**
+     * The last record that {@linkplain #belongsToCall belongs to a call}. Callers read it without the lock; a later
+     * value only makes them wait longer.
+     */
     private volatile long behindCall;
 
-    /** The last call that was within no other scope, to be used again. */
+    /** The last call that was within no other scope, for reuse. */
     private @Nullable CommandCall outermost;
 
-    /** How many classes the log knows by the last declaration; -1 if there has to be one before the next entry. */
+    /**
+     * The number of argument classes that the journal has declared; -1 if a declaration must precede the next entry.
+     */
     private int declared = -1;
 
-    /** As the last declaration has it; null until a call has asked where it is. */
+    /** The time zone and locales of the last declaration; null until a call has read them. */
     private @Nullable Region region;
 
-    /** Whether the next call on this thread is one that is run again; and what became of it. */
+    /** Whether the next call on this thread is a replay. The next field says whether that was rolled back. */
     private boolean replaying;
 
     private boolean takenBack;
 
-    /** The objects of the state that it is given. */
+    /** The arguments of that call that are parts of the state. */
     private Collection<Object> replayedParts = List.of();
 
-    /** Whether the entry that is run again is of {@link RecordType#CALL}, which has another hash. */
+    /** Whether the replayed entry is of {@link RecordType#CALL}, whose hash is computed differently. */
     private boolean ofFirstVersion;
 
     /** The objects that all commands reuse, so that a call allocates nothing. */
@@ -85,11 +90,11 @@ public final class Journal {
     }
 
     /**
-     * Creates a journal that refuses calls until it is {@link #open opened}.
+     * Creates a journal that rejects calls until it is {@link #open opened}.
      *
      * @param store null if it is never opened, since its calls are {@link OrderedCalls}
-     * @param name what objects of the class are called in the store
-     * @param key what tells the object from the others of its name; null if it is the only one
+     * @param name the name of the object's class in the store
+     * @param key the object's key; null if it is the only one of its name
      */
     public Journal(@Nullable Store store, LogIndex index, String name, @Nullable String key, JournaledMethods methods) {
         this.log = new ObjectLog(store, index, name, key);
@@ -104,43 +109,43 @@ public final class Journal {
         return log;
     }
 
-    // ---- for the object's keeper
+    // ---- for recovery and checkpoints
 
-    /** Its number in the log; 0 if it was never declared. */
+    /** As {@link ObjectLog#number}. */
     public long number() {
         return log.number();
     }
 
-    /** The position of its last record; 0 if it has none. */
+    /** As {@link ObjectLog#last}. */
     public long last() {
         return log.last();
     }
 
-    /** The caller of the last call is to wait for the records behind its entry, too. */
+    /** Makes the caller of the last call wait also for the records that were appended after its entry. */
     public void belongsToCall() {
         behindCall = last();
     }
 
-    /** The hash of what the calls did. */
+    /** Returns the hash of the calls so far. */
     public long hash() {
         return log.hash();
     }
 
-    /** How many calls were written since it was created. */
+    /** Returns how many calls this instance has appended. */
     public long calls() {
         return calls;
     }
 
     /**
-     * Takes over that the state is that of a checkpoint, or of an object that has none, and runs the calls after it again.
+     * Continues from a recovered state, and replays the calls after it.
      *
-     * @param number of the object as the checkpoint has it, and the log if there is anything of it; 0 for none
+     * @param number the object's number in the checkpoint or the journal; 0 if neither has it
      * @param after the position of the checkpoint; 0 for none
-     * @param hash as the checkpoint has it; 0 for none
-     * @param types the classes that arguments may be of
-     * @param objects finds an object of the state by its number; null if that is not there
-     * @throws ReplayException if a call cannot be run again; the object is as the one before left it
-     * @throws StoreException if the log cannot be read
+     * @param hash the hash in the checkpoint; 0 for none
+     * @param types the classes that arguments may have
+     * @param objects finds a part of the state by its number; null if there is none
+     * @throws ReplayException if a call cannot be replayed; the object is as the previous call left it
+     * @throws StoreException if the journal cannot be read
      */
     public ReplayResult resume(
             Object self,
@@ -171,7 +176,7 @@ public final class Journal {
     }
 
     /**
-     * The same, with the records of the log alone.
+     * As the other {@code resume}, with only the records that are still in the journal.
      *
      * @deprecated misses the records in packs; pass a {@link RecordSource}
      */
@@ -202,11 +207,11 @@ public final class Journal {
     }
 
     /**
-     * Runs calls of the object's past again, on the state that they met. The journal stays as it is, so a whole checkpoint has to follow.
+     * Replays past calls on a past state of the object. The journal is not changed, so a full checkpoint has to follow.
      *
-     * @param records gives the declarations, calls and marks that follow that state, each time it is asked
-     * @param hashThen as the checkpoint of that state has it
-     * @throws ReplayException if a call cannot be run again
+     * @param records passes on the declarations, calls and abort records after that state; it is called more than once
+     * @param hashThen the hash in the checkpoint of that state
+     * @throws ReplayException if a call cannot be replayed
      */
     public void replay(
             Object self,
@@ -229,51 +234,43 @@ public final class Journal {
         }
     }
 
-    /** Lets calls be written from now on. */
+    /** Accepts calls from now on. */
     public void open() {
         ofFirstVersion = false;
         log.open();
     }
 
-    /** Refuses calls from now on; one that is under way goes on. */
+    /** Rejects calls from now on; a running one continues. */
     public void close(String why) {
         log.close(why);
     }
 
-    /** Whether calls are refused; those that are run again are not. */
+    /** Returns whether new calls are rejected. Replayed ones never are. */
     boolean isClosed() {
         return log.isClosed();
     }
 
-    /** A checkpoint is taken: what comes after it has to be understood without what comes before. */
+    /** As {@link ObjectLog#cut}. */
     public void cut() {
         log.cut();
     }
 
-    /** Its number in the log, where it is declared if it was not yet. */
+    /** As {@link ObjectLog#declared}. */
     public long declared() {
         return log.declared();
     }
 
-    /**
-     * Appends a checkpoint of the object, which was {@link #declared}, and cuts.
-     *
-     * @param types of its records
-     * @param records what is in each; cut where a record of the log cannot be so long
-     * @param ofUnit whether it counts only if an atomic unit is kept
-     * @return its position
-     * @throws StoreException if it cannot be written
-     */
+    /** As {@link ObjectLog#checkpoint}. */
     public long checkpoint(List<Integer> types, List<byte[]> records, boolean ofUnit) {
         return log.checkpoint(types, records, ofUnit);
     }
 
-    /** A position from which on there may be records of it that the index does not have yet; 0 if there are none up to what the store knows to be safe. */
+    /** As {@link ObjectLog#unsettledFrom}. */
     public long unsettledFrom() {
         return log.unsettledFrom();
     }
 
-    /** No checkpoint is left from before a position. */
+    /** As {@link ObjectLog#forgetBefore}. */
     public void forgetBefore(long position) {
         log.forgetBefore(position);
     }
@@ -281,10 +278,10 @@ public final class Journal {
     // ---- for calls
 
     /**
-     * A call begins.
+     * Begins a call.
      *
-     * @return the moment of it; null if it is a part of another
-     * @throws IllegalStateException if it may not be made here or now
+     * @return its time and randomness; null if it is within another call on this object, or is replayed
+     * @throws IllegalStateException if the journal rejects calls
      */
     public @Nullable RecordedInputs enter(CurrentCall current, JournaledMethod method) {
         Journal around = current.journal();
@@ -299,7 +296,7 @@ public final class Journal {
         return shared == null ? buffers().inputs.renew(Digest.mix(buffers().seed, calls)) : shared.next();
     }
 
-    /** Of the call that goes on, unless it is made again or by replicas. */
+    /** Returns the time and randomness of the running call, unless that is replayed or made by replicas. */
     public RecordedInputs inputs() {
         return buffers().inputs;
     }
@@ -312,14 +309,17 @@ public final class Journal {
         outermost = call;
     }
 
-    /** Whether the call that begins is one that is run again; asked once for each. */
+    /** Returns whether the call that begins is a replay, and resets that. */
     public boolean takeReplaying() {
         boolean is = replaying;
         replaying = false;
         return is;
     }
 
-    /** Gives that call the objects of the state among its arguments, as {@link Identities} did at first. */
+    /**
+     * Lets the undo log copy the replayed call's arguments that are parts of the state, as {@link Identities} did for
+     * the original.
+     */
     public void reachReplayed(UndoLog log) {
         for (Object each : replayedParts) {
             UndoLog.reachElement(each, log);
@@ -334,17 +334,17 @@ public final class Journal {
         takenBack = false;
     }
 
-    /** Whether a run of the program ended in good order behind a position. */
+    /** Returns whether the application has shut down cleanly after a position. */
     public boolean hasEndedWellAfter(long position) {
         return index.hasEndedWellAfter(position);
     }
 
-    /** Whether the hash of the call is that of the first version of the log. */
+    /** Returns whether the running call is hashed as in the first format of the journal. */
     public boolean isOfFirstVersion() {
         return ofFirstVersion;
     }
 
-    /** Whether what the call that was run again had changed was taken back. */
+    /** Returns whether the replayed call was rolled back. */
     public boolean wasTakenBack() {
         return takenBack;
     }
@@ -353,16 +353,17 @@ public final class Journal {
         takenBack = true;
     }
 
-    /** Takes the arguments of the next entry. */
+    /** Returns the writer for the arguments of the next entry. */
     public StateWriter arguments(JournaledMethod method) {
         return buffers().arguments.begin(method);
     }
 
     /**
-     * The arguments of a call were taken: does what can be done before its body runs, so that little can fail behind it.
+     * Finishes the arguments, and does all else that can be done before the body runs, so that little can fail after
+     * it.
      *
      * @throws dev.reknit.StateCaptureException if an argument cannot be saved
-     * @throws StoreException if the store has ended
+     * @throws StoreException if the store has failed
      */
     public void prepare(JournaledMethod method, JournalOwner owner, UndoLog log) {
         CommandBuffers call = buffers();
@@ -388,9 +389,9 @@ public final class Journal {
     }
 
     /**
-     * Appends the entry of a call that was prepared, has returned, and is the {@linkplain #lastDone last that was done}.
+     * Appends the entry of the prepared call, after it has returned and {@linkplain #lastDone its digest} was computed.
      *
-     * @throws StoreException if it cannot be written; it is not there then, and the call is to be taken back
+     * @throws StoreException if the entry was not appended; the caller rolls the call back
      */
     public long append(JournaledMethod method, RecordedInputs moment) {
         CommandBuffers call = buffers();
@@ -434,21 +435,21 @@ public final class Journal {
         log.logged().called(position);
     }
 
-    /** The same failure, of which something more is said. */
+    /** As {@link ObjectLog#withContext}. */
     public static StoreException told(String what, StoreException why) {
         return ObjectLog.withContext(what, why);
     }
 
     /**
-     * Returns when the entry of a call is as safe as its method wants it.
+     * Waits until the entry of a call is as durable as its method requires.
      *
-     * @throws StoreException if that will never be
+     * @throws StoreException if the store fails first
      */
     public void awaitCall(long position, JournaledMethod method) {
         log.awaitCall(Math.max(position, behindCall), method);
     }
 
-    /** The objects that the call which was prepared last was given, but for those of the state. */
+    /** Returns the objects reachable from the arguments of the prepared call, except the parts of the state. */
     public List<Object> given() {
         CommandBuffers call = buffers();
         return call.identities.without(call.arguments.objects());
@@ -470,7 +471,7 @@ public final class Journal {
         return declared;
     }
 
-    /** Appends the mark that a call did not happen, or that a checkpoint has what did not; the position of the mark. */
+    /** As {@link ObjectLog#abort}. */
     public long abort(long entry) {
         return log.abort(entry);
     }
@@ -479,12 +480,12 @@ public final class Journal {
         log.hash(now);
     }
 
-    /** What the last call did is now part of the state. */
+    /** Adds the last call to the hash. */
     public void keepDone() {
         hash(buffers().done.after());
     }
 
-    /** What the call did that returned last. */
+    /** Returns the digest of the call that returned last. */
     public Done lastDone() {
         return buffers().done;
     }
@@ -497,7 +498,7 @@ public final class Journal {
         return methods;
     }
 
-    /** The object, for messages: {@code OrderBook "main"}. */
+    /** Names the object for messages: {@code OrderBook "main"}. */
     @Override
     public String toString() {
         return log.toString();

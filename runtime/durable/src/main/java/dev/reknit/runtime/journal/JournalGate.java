@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The guard of one {@link dev.reknit.Journaled} method: a constant of the woven class, in place of its checkpoint gate. What is left
- * of the method is, in the language it was written in,
+ * The gate of one {@link dev.reknit.Journaled} method: a constant of the woven class, in place of its checkpoint gate.
+ * The woven method corresponds to this code:
  *
  * <pre>{@code
  * JournaledCall call = GATE.begin(this);         // locks the object and opens a scope
@@ -26,24 +26,25 @@ import org.jspecify.annotations.Nullable;
  *     if (arguments != null) {                   // null if they are not stored
  *         arguments.putInt(count);
  *         arguments.putReference(order);
- *         call.written();                        // the call can be written
- *         if (call.isAnswered()) {               // every process makes it, this one by another thread
+ *         call.written();                        // checks that they can be stored
+ *         if (call.isAnswered()) {               // in a cluster, another thread applies the call
  *             return (R) call.answer();
  *         }
  *     }
- *     result = reknit$place(count, order);       // the body; with call.log() the one that logs, as for CheckpointGate
+ *     result = reknit$place(count, order);       // the body; see CheckpointGate
  * } catch (Throwable failure) {
  *     call.failed(failure);
  *     throw failure;
  * }
- * call.succeeded(result);                        // boxed; null for void. Appends the entry, and returns when it is safe
+ * call.succeeded(result);                        // appends the record, and waits until it is durable
  * return result;
  * }</pre>
  *
  * <p>There are two implementations: {@link EffectLogging} writes the changes of a call, and {@link CommandCall} its
- * arguments. Both append their record after the body has returned, so a call that threw leaves nothing in the log.
+ * arguments. Both append their record after the body has returned, so a call that threw leaves nothing in the journal.
  *
- * <p>A call on an object that is not durable, or not yet, is a checkpointed call and no more. So is one within an atomic unit, which is written as a whole. Safe for use by several threads.
+ * <p>A call on an object that is not durable, or not yet, is only a checkpointed call. So is one within an atomic
+ * unit, which commits as a whole. Thread-safe.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -55,7 +56,7 @@ public final class JournalGate {
     private final String descriptor;
     private final Class<?> owner;
 
-    /** The method in the class of the object that was called last. */
+    /** Caches the method for the class of the object that was called last. */
     private @Nullable Known known;
 
     private record Known(JournaledMethods methods, JournaledMethod method) {}
@@ -73,9 +74,9 @@ public final class JournalGate {
     }
 
     /**
-     * Opens a call, or has every process make it that has the object. Throws what {@link #open} throws.
+     * Opens a call; for an object in a cluster, one that all members will apply. Throws what {@link #open} throws.
      *
-     * @throws IllegalStateException also if it is to be made by every process, and this thread is in another call
+     * @throws IllegalStateException also if the object is in a cluster, and this thread is in another call
      */
     public JournaledCall begin(Object self) {
         JournalOwner owner = OrderedCalls.isUsed() ? JournalOwner.of(self) : null;
@@ -92,12 +93,12 @@ public final class JournalGate {
     }
 
     /**
-     * Opens a call. Code that was woven by earlier versions begins with this.
+     * Opens a call. Code that was woven by earlier releases begins here.
      *
-     * @throws dev.reknit.StateCaptureException if there is something that cannot be captured
-     * @throws dev.reknit.CheckpointDeadlockException if the object would never be free
-     * @throws IllegalStateException if it is called by a journaled call on another object, or the object's saved state was not recovered;
-     *     nothing has changed in either case, and the body must not run
+     * @throws dev.reknit.StateCaptureException if a part cannot be captured
+     * @throws dev.reknit.CheckpointDeadlockException if waiting for the object's lock would deadlock
+     * @throws IllegalStateException if this thread is in a journaled call on another object, or the object was not
+     *     recovered; nothing has changed in either case, and the body must not run
      */
     public JournaledCall open(Object self) {
         return open(self, true);
@@ -124,7 +125,7 @@ public final class JournalGate {
         }
     }
 
-    /** Whether a call within others gets an entry of its own. */
+    /** Returns whether a call within other scopes gets a record of its own. */
     private static boolean isWritten(Object self, UndoLog around) {
         return around.unit() == null && !JournalOwner.isInCall() && JournalOwner.of(self) != null;
     }
@@ -134,13 +135,16 @@ public final class JournalGate {
         gate.approach(self);
     }
 
-    /** As {@link #open}, for a thread that has the monitor of the object: it lets go of that before it {@linkplain #awaitSafe waits} for the disk. */
+    /**
+     * As {@link #open}, for a thread that holds the object's monitor, and releases it before it {@linkplain #awaitSafe
+     * waits} for the fsync.
+     */
     public JournaledCall openWithMonitor(Object self) {
         return open(self, false);
     }
 
     /**
-     * Waits until the call that was opened with the monitor, and has returned, is safe.
+     * Waits until the call that was opened with the monitor, and has returned, is durable.
      *
      * @throws StoreException as {@link JournaledCall#succeeded}
      */

@@ -8,12 +8,12 @@ import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a durable object has with its lock: by it, the gates of its methods find its journal.
+ * The listener on a durable object's lock, through which the gates of its methods find its journal.
  *
  * @hidden Internal; not part of the API.
  */
 public interface JournalOwner extends StateOwner {
-    /** The object's journal. */
+    /** Returns the object's journal. */
     Journal journal();
 
     /** Returns the redo path of the object; null if it logs commands. */
@@ -22,45 +22,45 @@ public interface JournalOwner extends StateOwner {
     }
 
     /**
-     * A journaled call is about to be made: what was changed outside of such calls since the last entry is written to the log, if anything was. Called with
-     * the object's lock held, in the scope of the call, before its arguments are taken.
+     * Logs the changes that were made outside of journaled calls since the last entry, before a command. Called with
+     * the object's lock held, in the scope of the call, before its arguments are encoded.
      *
-     * @param log has what the opening of the scope copied
-     * @param from where that begins
-     * @throws dev.reknit.StateCaptureException if something cannot be saved; the call must not be made
-     * @throws dev.reknit.runtime.store.StoreException if it cannot be written; the same
+     * @param log has the copies that were made when the scope was opened
+     * @param from where those begin
+     * @throws dev.reknit.StateCaptureException if a part cannot be saved; the body must not run
+     * @throws dev.reknit.runtime.store.StoreException if the changes cannot be appended; the body must not run
      */
     void beforeCall(UndoLog log, int from);
 
     /**
-     * The number that an argument has in the log at this point; 0 if it is no object of the state. To be called between {@link #beforeCall}
-     * and the body; may write to the log, as that does.
+     * Returns the number by which the journal knows an argument; 0 if it is no part of the state. Called between
+     * {@link #beforeCall} and the body, and may append a record as that does.
      */
     long numberOf(Object argument, UndoLog log);
 
-    /** The entry of a call is about to be appended: other owners among its arguments have to be there when it is run again. */
+    /** Saves the durable objects among the arguments before the entry is appended, since its replay needs them. */
     default void saveReferred() {}
 
-    /** The call has failed, so they need not. */
+    /** Notes that the call has failed, so that those objects need not be saved. */
     default void forgetReferred() {}
 
-    /** Who holds the object's lock begins a call that returns only when it is safe. */
+    /** Notes that the holder of the lock begins a call that returns only when it is durable. */
     default void beginsAwaited() {}
 
-    /** A record of the object was appended, and who holds its lock will give that up before it waits until the record is safe. */
+    /** Notes that the holder of the lock has appended a record, and will wait for it after unlocking. */
     default void willAwait(long position) {}
 
-    /** What takes the values that a call writes; null if they are not compared when it is run again. */
+    /** Returns the hash of the values that a call writes; null if a replay does not compare them. */
     default @Nullable WrittenHash writtenHash() {
         return null;
     }
 
-    /** Whether something is known to have been changed outside of journaled calls since the last one began. */
+    /** Returns whether a change outside of journaled calls is known since the last one began. */
     default boolean isChangedOutside() {
         return false;
     }
 
-    /** Where calls go that every process makes, in one order; null if this process makes its own. */
+    /** Returns the sender of calls that all members of a cluster apply in one order; null if calls run only here. */
     default @Nullable OrderedCalls ordered() {
         return null;
     }
@@ -76,13 +76,13 @@ public interface JournalOwner extends StateOwner {
         return CurrentCall.journalOfThread() != null;
     }
 
-    /** Whether that is one that is run again. */
+    /** Returns whether this thread is in a replayed call. */
     static boolean isInReplay() {
         Journal journal = CurrentCall.ofThread().journal();
         return journal != null && journal.isClosed();
     }
 
-    /** What an object has with its lock; null if it is not durable. */
+    /** Returns the listener on an object's lock; null if the object is not durable. */
     static @Nullable JournalOwner of(Object object) {
         return InstanceLock.of(object).listener() instanceof JournalOwner owner && owner.isOf(object) ? owner : null;
     }

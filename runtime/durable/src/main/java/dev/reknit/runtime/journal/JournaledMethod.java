@@ -10,11 +10,12 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 
 /**
- * A journaled method of a class, by the name and version that its entries bear.
+ * A journaled method of a class, with the name and version that its entries have.
  *
- * @param number its number in declarations that are made from now on
+ * @param number its number in new declarations
  * @param handle takes the object and an array of the arguments
- * @param added whether the runtime has added it, so that it reads nothing from outside, and changes nothing that a reader relies on
+ * @param added whether the runtime provides it. Such a method is deterministic, and changes nothing that readers rely
+ *     on
  * @param label its name in redo records
  * @param storesArguments whether redo records have its arguments
  * @hidden Internal; not part of the API.
@@ -33,11 +34,11 @@ public record JournaledMethod(
     static final MethodType FORM = MethodType.methodType(Object.class, Object.class, Object[].class);
 
     /**
-     * That of a method with the annotation.
+     * Describes an annotated method.
      *
-     * @param in the class that has or inherits it
-     * @param overridden by how many journaled methods. Another method may still call it by {@code super}, so it has entries of its own: those of
-     *     {@code super.deposit}
+     * @param in the class that declares or inherits it
+     * @param overridden the number of journaled methods that override it. It can still be called by {@code super}, and
+     *     then has entries of its own, such as {@code super.deposit}
      */
     static JournaledMethod of(
             int number, Method method, Class<?> in, int overridden, MethodHandle direct, boolean added) {
@@ -58,7 +59,7 @@ public record JournaledMethod(
                 journaled.arguments());
     }
 
-    /** Whether others who read the object have to mind that a call of it is not safe yet. */
+    /** Returns whether readers of the object must allow for a call that is not durable yet. */
     public boolean isAwaitedByReaders() {
         return durability != Durability.ASYNC && !added;
     }
@@ -77,7 +78,7 @@ public record JournaledMethod(
         return descriptor() + generic.text();
     }
 
-    /** What an entry of it says that it is of. */
+    /** Returns the name and version by which entries refer to it. */
     String entry() {
         return "\"" + name + "\" version " + version;
     }

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journaled methods of a class, those that it inherits among them. Not changed once it is in use.
+ * The journaled methods of a class, including the inherited ones. Not modified once it is in use.
  *
  * @hidden Internal; not part of the API.
  */
@@ -34,10 +34,10 @@ public final class JournaledMethods {
     }
 
     /**
-     * Finds them.
+     * Finds the methods by reflection.
      *
-     * @param lookup the class and its rights
-     * @throws IllegalStateException if two methods have one name and version, or one cannot be called
+     * @param lookup has full access to the class
+     * @throws IllegalStateException if two methods have the same name and version, or one is inaccessible
      */
     public static JournaledMethods of(MethodHandles.Lookup lookup) {
         JournaledMethods found = new JournaledMethods(lookup);
@@ -59,10 +59,10 @@ public final class JournaledMethods {
     }
 
     /**
-     * Adds one of the runtime's own.
+     * Adds a method that the runtime provides.
      *
-     * @param method bears the annotation, and has the parameters
-     * @param call makes a call; takes the object before these
+     * @param method has the annotation and the parameters
+     * @param call invokes it, with the object as its first argument
      */
     public JournaledMethods and(Method method, MethodHandle call) {
         JournaledMethod made = JournaledMethod.of(methods.size(), method, type, 0, call, true);
@@ -72,7 +72,7 @@ public final class JournaledMethods {
         return this;
     }
 
-    /** In an order that is the same in every process. */
+    /** Returns the declared journaled methods, in an order that is the same in every process. */
     private static List<Method> sorted(Class<?> type) {
         List<Method> journaled = new ArrayList<>();
         for (Method each : type.getDeclaredMethods()) {
@@ -91,10 +91,10 @@ public final class JournaledMethods {
     }
 
     /**
-     * Adds one of the class or a superclass.
+     * Adds a method of the class or a superclass.
      *
-     * @param overridden by how many journaled methods with the same types
-     * @param bridged whether it may be by some with other types, as a generic method is
+     * @param overridden the number of journaled methods with the same signature that override it
+     * @param bridged whether a method with other parameter types may override it, as for a generic method
      */
     private void add(Method method, int overridden, boolean bridged, MethodHandles.Lookup lookup) {
         MethodHandle call = handle(method, lookup);
@@ -112,8 +112,8 @@ public final class JournaledMethods {
     }
 
     /**
-     * Calls what wrote the entry, and nothing else: not what a subclass overrides it with, nor the policies of the method, which have let the call
-     * through when it was made.
+     * Returns the handle for replay. It calls exactly the method that wrote the entry, bypassing overrides and also the
+     * policies, which have admitted the original call.
      */
     private static MethodHandle handle(Method method, MethodHandles.Lookup lookup) {
         try {
@@ -132,7 +132,7 @@ public final class JournaledMethods {
         }
     }
 
-    /** A method with policies besides has a body of its own for what is journaled, around the innermost one. */
+    /** If a method also has policies, the weaver has moved its journaled part into a separate method. */
     private static Method withoutPolicies(Method method) {
         Class<?> owner = method.getDeclaringClass();
         Class<?>[] parameters = method.getParameterTypes();
@@ -159,7 +159,7 @@ public final class JournaledMethods {
         }
     }
 
-    /** All, by their numbers. */
+    /** Returns all methods, by their numbers. */
     List<JournaledMethod> all() {
         return methods;
     }
@@ -169,13 +169,13 @@ public final class JournaledMethods {
         return methods.isEmpty();
     }
 
-    /** The one that runs entries of a name and version; null if there is none. */
+    /** Returns the method that replays the entries of a name and version; null if there is none. */
     public @Nullable JournaledMethod find(String entry) {
         return byEntry.get(entry);
     }
 
     /**
-     * That of a method of the class or a superclass.
+     * Returns a method of the class or a superclass.
      *
      * @throws IllegalStateException if there is no such method
      */

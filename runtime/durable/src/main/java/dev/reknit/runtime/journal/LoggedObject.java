@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The index of the log records of one object. Thread-safe.
+ * The index of the journal records of one object. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -31,7 +31,7 @@ public final class LoggedObject {
     private long lastUnit;
     private long entries;
 
-    /** The void records, with the positions of their marks; null before the first. */
+    /** The void records, with the positions of their abort records; null before the first. */
     private @Nullable NavigableMap<Long, Long> aborted;
 
     /** Where the changes of undecided atomic calls end; null before the first. A crash may leave some for ever. */
@@ -198,7 +198,7 @@ public final class LoggedObject {
         return undecided == null ? 0 : Objects.requireNonNullElse(undecided.floor(position), 0L);
     }
 
-    /** Forgets the marks of void records up to a position, from which on alone the log will be read. */
+    /** Forgets the abort records up to a position, before which the journal will not be read again. */
     public synchronized void forgetBefore(long position) {
         if (aborted != null) {
             aborted.values().removeIf(mark -> mark <= position);

@@ -3,19 +3,19 @@ package dev.reknit.runtime.journal;
 import java.nio.ByteBuffer;
 
 /**
- * What stands in a record of {@link RecordType#CHECKPOINT}: a record that would stand by itself in a file, or a piece of one. The parts of one
- * checkpoint follow each other; if the last is missing, it is worth nothing.
+ * The header of a record of {@link RecordType#CHECKPOINT}. The data after it is one record of a checkpoint file, or a
+ * chunk of one. A checkpoint whose last part is missing is ignored.
  *
  * @param object the number of the object
- * @param isFirst whether the checkpoint begins with it
- * @param isLast whether it ends with it
- * @param goesOn whether it has more of the record that the part before it has
- * @param ofUnit whether the checkpoint counts only if a record of {@link RecordType#UNIT} says so
- * @param type of the record in a file
+ * @param isFirst whether the checkpoint begins with this part
+ * @param isLast whether it ends with this part
+ * @param goesOn whether the data continues the record of the previous part
+ * @param ofUnit whether the checkpoint counts only if a record of {@link RecordType#UNIT} commits it
+ * @param type the type of the record in a file
  * @hidden Internal; not part of the API.
  */
 public record LoggedPart(long object, boolean isFirst, boolean isLast, boolean goesOn, boolean ofUnit, int type) {
-    /** How many bytes stand before the data. */
+    /** The length of the header. */
     static final int BYTES = Long.BYTES + 2;
 
     private static final int FIRST = 1;
@@ -29,7 +29,7 @@ public record LoggedPart(long object, boolean isFirst, boolean isLast, boolean g
         to.put((byte) type);
     }
 
-    /** Reads one; the data remains in the buffer. */
+    /** Reads a header; the data remains in the buffer. */
     public static LoggedPart read(ByteBuffer from) {
         long object = from.getLong();
         int flags = from.get();

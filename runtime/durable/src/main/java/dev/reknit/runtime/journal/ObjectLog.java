@@ -14,8 +14,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one durable object in the log of its store. Guarded by the object's lock, so the records are in the
- * order of the changes.
+ * The records of one durable object in the journal of its store. Guarded by the object's lock, so the records are in
+ * the order of the changes.
  *
  * @hidden Internal; not part of the API.
  */
@@ -195,24 +195,24 @@ public final class ObjectLog {
         }
     }
 
-    /** Its number in the log; 0 if it was never declared. */
+    /** Returns the object's number in the journal; 0 if it was never declared. */
     public long number() {
         return number;
     }
 
-    /** The position of its last record; 0 if it has none. */
+    /** Returns the position of its last record; 0 if it has none. */
     public long last() {
         return logged == null ? 0 : logged.last();
     }
 
     /**
-     * Appends a checkpoint of the object, which was {@link #declared}, and cuts.
+     * Appends a checkpoint of the object, which must be {@link #declared}, and returns the position of its last part.
+     * The next command declares its methods and classes again.
      *
-     * @param types of its records
-     * @param records what is in each; cut where a record of the log cannot be so long
-     * @param ofUnit whether it counts only if an atomic unit is kept
-     * @return its position
-     * @throws StoreException if it cannot be written
+     * @param types the types of the checkpoint's records
+     * @param records their data, which is split where it exceeds the journal's maximum
+     * @param ofUnit whether the checkpoint counts only if an atomic unit commits
+     * @throws StoreException if it cannot be appended
      */
     public long checkpoint(List<Integer> types, List<byte[]> records, boolean ofUnit) {
         int most = maxRecordBytes - LoggedPart.BYTES;
@@ -239,12 +239,12 @@ public final class ObjectLog {
         return last;
     }
 
-    /** A position from which on there may be records of it that the index does not have yet; 0 if there are none up to what the store knows to be safe. */
+    /** Returns a position from which on the index may lack records of the object; 0 if it has all that are durable. */
     public long unsettledFrom() {
         return appending.getAcquire();
     }
 
-    /** No checkpoint is left from before a position. */
+    /** Notes that no checkpoint file before a position is left, so that the index can drop older records. */
     public void forgetBefore(long position) {
         if (logged != null) {
             logged.forgetBefore(position);
@@ -252,7 +252,7 @@ public final class ObjectLog {
         }
     }
 
-    /** Appends the mark that a call did not happen, or that a checkpoint has what did not; the position of the mark. */
+    /** Appends a record that voids a call or a logged checkpoint, and returns its position. */
     public long abort(long entry) {
         return append(
                 RecordType.ABORT, to -> writeMark(to, entry), position -> index.aborted(logged(), position, entry));
@@ -271,9 +271,9 @@ public final class ObjectLog {
     }
 
     /**
-     * Whether calls may be made.
+     * Checks that calls are accepted.
      *
-     * @throws IllegalStateException if not; says why
+     * @throws IllegalStateException with the reason, if they are not
      */
     public void checkOpen(JournaledMethod method) {
         String why = closed;
@@ -288,9 +288,9 @@ public final class ObjectLog {
     }
 
     /**
-     * Returns when a record is as safe as a method wants it.
+     * Waits until a record is as durable as requested.
      *
-     * @throws StoreException if that will never be
+     * @throws StoreException if the store fails first
      */
     public void await(long position, Durability durability) {
         if (durability != Durability.ASYNC) {
@@ -302,7 +302,7 @@ public final class ObjectLog {
         return Objects.requireNonNull(store);
     }
 
-    /** The object, for messages: {@code OrderBook "main"}. */
+    /** Names the object for messages: {@code OrderBook "main"}. */
     @Override
     public String toString() {
         return key == null ? name : name + " \"" + key + "\"";

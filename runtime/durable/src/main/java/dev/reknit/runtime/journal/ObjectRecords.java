@@ -13,25 +13,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what a log has of one object. When many objects are recovered from one log, the first few go through it by
- * themselves; then it is read once for all others, and their records wait in memory. Without that, recovery would take
- * the square of their number. Safe for use by several threads.
+ * Reads the journal records of one object. When many objects are recovered from one journal, the first few scan it
+ * themselves. Then it is read once for all others, and their records are kept in memory. Otherwise recovery would take
+ * quadratic time. Thread-safe.
  */
 final class ObjectRecords {
-    /** Each object goes through the log twice: for its checkpoints, and for its calls. */
-    private static final int ALONE = 4;
+    /** The number of scans before that. Each object makes two: for its checkpoints, and for its calls. */
+    private static final int MAX_SCANS = 4;
 
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private int readings;
-    /** Whether the log is too large for that, or damaged; then each object goes through it. */
+    /** Whether the journal is too large to keep, or damaged; then each object scans it. */
     private boolean isUseless;
 
     private SoftReference<@Nullable Sorted> sorted = new SoftReference<>(null);
 
     private record Kept(long position, int type, byte[] data) {}
 
-    /** The records up to a position, by the numbers of the objects that they are of. */
+    /** The records up to a position, by object number. */
     private static final class Sorted implements RecordReader {
         private final Map<Long, List<Kept>> byObject = new HashMap<>();
         private long until;
@@ -60,10 +60,10 @@ final class ObjectRecords {
     }
 
     /**
-     * Reads declarations, calls and checkpoints of an object; others may be among them.
+     * Reads the declarations, calls and checkpoints of an object. Records of other objects may be among them.
      *
      * @param from the first position
-     * @throws StoreException if the log cannot be read
+     * @throws StoreException if the journal cannot be read
      */
     void read(Store store, LoggedObject object, long from, RecordReader reader) {
         Sorted all = sorted(store);
@@ -82,7 +82,7 @@ final class ObjectRecords {
         }
     }
 
-    /** The object is recovered. */
+    /** Drops the records of an object that was recovered. */
     synchronized void forget(LoggedObject object) {
         Sorted all = sorted.get();
         if (all != null) {
@@ -96,16 +96,16 @@ final class ObjectRecords {
 
     private synchronized @Nullable Sorted sorted(Store store) {
         Sorted all = sorted.get();
-        if (all != null || isUseless || ++readings <= ALONE) {
+        if (all != null || isUseless || ++readings <= MAX_SCANS) {
             return all;
         }
         all = new Sorted();
         try {
             store.read(store.first(), all);
         } catch (IllegalArgumentException pruned) {
-            return null; // The next one finds where it begins now.
+            return null; // The next attempt starts at the new first position.
         } catch (StoreException damaged) {
-            isUseless = true; // What an object needs may be there all the same.
+            isUseless = true; // The records that an object needs may still be intact.
             return null;
         }
         isUseless = all.bytes > MAX_BYTES;

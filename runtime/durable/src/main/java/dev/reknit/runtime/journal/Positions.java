@@ -26,7 +26,7 @@ final class Positions {
     void add(long position) {
         int at = count;
         while (at > 0 && first(runs[at - 1]) > position) {
-            at--; // The mark of a rollback is noted without the object's lock, so it may be late.
+            at--; // An abort record is indexed without the object's lock, so it may come late.
         }
         if (position > MAX_POSITION || (at > 0 && position <= last(runs[at - 1]))) {
             return;

@@ -4,24 +4,24 @@ import dev.reknit.runtime.journal.records.JournalRecord;
 import java.nio.ByteBuffer;
 
 /**
- * The types of records in the log of a store; {@code docs/format.md} says what they hold.
+ * The types of records in the journal of a store. {@code docs/format.md} has their layouts.
  *
  * @hidden Internal; not part of the API.
  */
 public final class RecordType {
-    /** Who an object is, and what the numbers of its methods and classes mean from here on. */
+    /** The identity of an object, and the numbers of its methods and classes from here on. */
     public static final int DECLARATION = 1;
 
-    /** A call that had begun, as older stores have it. Whether it returned is told only by what stands behind it. */
+    /** A call that has begun, in older stores. Only the following records show whether it returned. */
     public static final int CALL = 2;
 
-    /** A call that did not happen after all. */
+    /** Voids an earlier call or logged checkpoint. */
     public static final int ABORT = 3;
 
-    /** A run of the program began or ended. */
+    /** A run of the application began or ended. */
     public static final int RUN = 4;
 
-    /** Objects that have checkpoints, or were given up. */
+    /** Lists objects with their checkpoint files, or as deleted. */
     public static final int OBJECTS = 5;
 
     /** A call that has returned. */
@@ -30,18 +30,18 @@ public final class RecordType {
     /** A part of a checkpoint of an object. */
     public static final int CHECKPOINT = 7;
 
-    /** What became of an atomic unit, whose checkpoints stand before. */
+    /** The outcome of an atomic unit, whose checkpoints precede this record. */
     public static final int UNIT = 8;
 
     /** How often methods, pools and their instances have failed. */
     public static final int LIFETIMES = 9;
 
-    // 10 is for the tokens of locks, which the store keeps to itself.
+    // Type 10 is for the fencing tokens of locks, which the store handles itself.
 
     /** A {@link CommitRecord}. */
     public static final int COMMIT = 11;
 
-    /** The number of the newest pack, and the position up to which the packs replace the log. */
+    /** The number of the newest pack, and the position up to which the packs replace the journal. */
     public static final int PACKS = 12;
 
     /**
@@ -55,7 +55,7 @@ public final class RecordType {
 
     private RecordType() {}
 
-    /** Whether a record is of a call. */
+    /** Returns whether a record is a command. */
     public static boolean isCall(int type) {
         return type == CALL || type == RETURNED;
     }

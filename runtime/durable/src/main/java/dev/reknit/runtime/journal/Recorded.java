@@ -29,11 +29,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What woven code calls in place of the platform's sources of time and chance, and of where the process is: within a journaled call they give what
- * the journal has, elsewhere what the platform gives. Each has the parameters of what it replaces, after the object if there is one.
+ * The methods that woven code calls instead of the JDK's sources of time, randomness, time zone and locale. Within a
+ * command they return the recorded values, and elsewhere those of the JDK. Each has the parameters of the method that
+ * it replaces, after the receiver if there is one.
  *
  * <p>UUIDs and {@link SecureRandom} stay cryptographically strong: they are derived from a secret of 256 bits in the
- * call's entry. Other random numbers come from an independent seed of 64 bits, and are as predictable as the platform's.
+ * call's entry. Other random numbers come from an independent seed of 64 bits, and are as predictable as the JDK's.
  * {@link java.util.concurrent.ThreadLocalRandom} is not replaced.
  *
  * @hidden Linkage for woven code; not part of the API.
@@ -43,12 +44,12 @@ public final class Recorded {
 
     private Recorded() {}
 
-    /** What is asked in place of a clock. One that is not the system's, such as that of a test, stays. */
+    /** Returns the clock to read instead of the given one. Only a system clock is replaced, so that of a test stays. */
     public static Clock clock(Clock clock) {
         return SYSTEM_CLOCK.isInstance(clock) && CurrentCall.moment() != null ? clock(clock.getZone()) : clock;
     }
 
-    /** The same for a source without a zone. */
+    /** As {@link #clock(Clock)}, for a source without a zone. */
     public static InstantSource clock(InstantSource source) {
         if (source instanceof Clock clock) {
             return clock(clock);
@@ -68,7 +69,7 @@ public final class Recorded {
         return moment == null ? System.nanoTime() : moment.nanoTime();
     }
 
-    /** What a random generator that is created without a seed begins with. */
+    /** Returns the seed for a random generator that the application creates without one. */
     public static long seed() {
         RecordedInputs moment = CurrentCall.moment();
         return moment == null ? new Random().nextLong() : moment.nextSeed();

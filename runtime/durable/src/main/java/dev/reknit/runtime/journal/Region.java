@@ -5,7 +5,8 @@ import java.util.Locale;
 import java.util.TimeZone;
 
 /**
- * Where a process takes itself to be: what {@code LocalDate.now()}, {@code String.format} and {@code toUpperCase()} go by. Immutable.
+ * The default time zone and locales of a process, which {@code LocalDate.now()}, {@code String.format} and
+ * {@code toUpperCase()} depend on.
  *
  * @param zone the id of the default time zone
  * @param locale the default locale
@@ -13,7 +14,7 @@ import java.util.TimeZone;
  * @hidden Internal; not part of the API.
  */
 public record Region(String zone, Locale locale, Locale format) {
-    /** That of this process now. */
+    /** Returns the current defaults of this process. */
     public static Region now() {
         return new Region(
                 TimeZone.getDefault().getID(), Locale.getDefault(), Locale.getDefault(Locale.Category.FORMAT));

@@ -1,33 +1,36 @@
 package dev.reknit.runtime.journal;
 
 /**
- * Is told how running a journal again goes on.
+ * Is notified of the progress and the problems of a replay.
  *
  * @hidden Internal; not part of the API.
  */
 public interface ReplayListener {
     /**
-     * Another entry was run.
+     * Another entry was replayed.
      *
-     * @param done how many were
+     * @param done the number of entries so far
      */
     void progress(long done);
 
     /**
-     * What an entry did, or what changed the object between it and the next, is not what it was when it was written. Told once for each method; the replay
-     * goes on, unless this throws.
+     * A replayed call, or a change between it and the next, differs from the original. Reported once for each method.
+     * The replay continues, unless this throws.
      *
-     * @param position the entry that was run last; 0 for none
-     * @param method its method, or what it says that it is of
+     * @param position the entry that was replayed last; 0 for none
+     * @param method its method, or the name in the entry if there is no such method
      */
     void diverged(long position, String method);
 
-    /** An entry was run and has not diverged, but not all that it did could be compared. Told once for each method. */
+    /**
+     * A replayed call has not diverged, but only a part of its effects could be compared. Reported once for each
+     * method.
+     */
     void uncompared(long position, String method);
 
-    /** Whether the user has said that an entry may be lost if it cannot be run. */
+    /** Returns whether the user allows an entry to be discarded if it cannot be replayed. */
     boolean isGivenUp(long position);
 
-    /** An entry that may be lost could not be run: it is taken as one that did not happen, for ever. */
+    /** Such an entry could not be replayed, and is voided permanently. */
     void givenUp(long position, String method, Throwable failure);
 }

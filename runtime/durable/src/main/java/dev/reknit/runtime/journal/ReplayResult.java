@@ -1,10 +1,10 @@
 package dev.reknit.runtime.journal;
 
 /**
- * What running a journal again has done.
+ * The counts of a replay.
  *
- * @param entries how many were run, those that threw as they did at first among them
- * @param diverged how many did something else than at first
+ * @param entries the number of replayed calls
+ * @param diverged the number of those that differed from the original
  * @hidden Internal; not part of the API.
  */
 public record ReplayResult(long entries, long diverged) {

@@ -6,8 +6,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time and chance of one call, for each replica that makes it. Those of a journaled call are what its entry has.
- * For one thread.
+ * Gives each replica the same time and randomness for one call. For a journaled call, they are those in its entry. For
+ * one thread.
  *
  * @hidden Internal; not part of the API.
  */
@@ -17,16 +17,16 @@ public final class SameInputs {
     private final boolean journaled;
     private final RecordedInputs inputs;
 
-    /** Lasts while one replica makes the call. */
+    /** Is open while one replica makes the call. */
     public interface Use extends AutoCloseable {
         @Override
         void close();
     }
 
     /**
-     * Takes those of the call that this thread is in.
+     * Takes the inputs of the call that this thread is in.
      *
-     * @param journal of the object; null while it is constructed
+     * @param journal of the object; null while it is being constructed
      */
     public SameInputs(@Nullable Journal journal) {
         RecordedInputs moment = CurrentCall.moment();
@@ -36,18 +36,18 @@ public final class SameInputs {
                 : journaled ? moment : moment.next();
     }
 
-    /** Whether the call is written to the object's journal. */
+    /** Returns whether the call is written to the object's journal. */
     public boolean isJournaled() {
         return journaled;
     }
 
-    /** For the primary, or a constructor. */
+    /** Supplies the inputs to the primary, or to a constructor. */
     public Use lead() {
         return current.repeat(around, inputs.again(), null);
     }
 
     /**
-     * For a standby, whose journaled calls are not written.
+     * Supplies the inputs to a standby, whose journaled calls are not written.
      *
      * @param inUnit whether the primary is in an atomic unit, where journaled calls have no inputs of their own
      */

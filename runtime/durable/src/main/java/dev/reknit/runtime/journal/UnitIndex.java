@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The atomic units in a log that other stores take part in: those that were decided here, for which the others may ask, and those that are prepared
- * here and decided elsewhere. Safe for use by several threads.
+ * Indexes the atomic units of a journal that have other participants: those decided here, whose outcome others may ask
+ * for, and those prepared here and decided elsewhere. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -19,18 +19,18 @@ public final class UnitIndex {
     private final Map<UUID, Decided> decided = new ConcurrentHashMap<>();
     private final Map<UUID, UnitRecord> prepared = new ConcurrentHashMap<>();
 
-    /** Those that others have decided, by who did; null once they were taken. */
+    /** The committed units that were decided elsewhere, by decider; null once they were taken. */
     private @Nullable Map<String, List<UUID>> finished = new HashMap<>();
 
-    /** Where the last record is that ended a doubt; 0 if none did. */
+    /** The position of the last record with the outcome of a prepared unit; 0 if there is none. */
     private volatile long lastEnd;
 
-    /** A decision, and where it stands. */
+    /** A decision and its position. */
     public record Decided(long position, UnitRecord record) {}
 
     UnitIndex() {}
 
-    /** Those that others have decided and that ended before the log was opened, by who did. Gives them once. */
+    /** Returns the units that were decided elsewhere and committed here, by decider. Later calls return none. */
     public synchronized Map<String, List<UUID>> takeFinished() {
         Map<String, List<UUID>> taken = finished == null ? Map.of() : finished;
         finished = null;
@@ -56,29 +56,29 @@ public final class UnitIndex {
         }
     }
 
-    /** Whether it was decided here that a unit is kept. */
+    /** Returns whether this store has decided to commit a unit. */
     public boolean isDecided(UUID id) {
         return decided.containsKey(id);
     }
 
-    /** The decisions before a position that others may ask for. */
+    /** Returns the decisions before a position that others may ask for. */
     public List<Decided> decidedBefore(long position) {
         return decided.values().stream()
                 .filter(each -> each.position() < position)
                 .toList();
     }
 
-    /** Nobody will ask for it any more. */
+    /** Drops a decision that no participant will ask for any more. */
     public void forget(UUID id) {
         decided.remove(id);
     }
 
-    /** Those that are prepared here, and of which nothing says what became of them. */
+    /** Returns the units that are prepared here, and whose outcome the journal lacks. */
     public List<UnitRecord> inDoubt() {
         return List.copyOf(prepared.values());
     }
 
-    /** Whether a unit will never be asked for by this log's store, whatever happens: what became of it stands there, and is safe. */
+    /** Returns whether this store will never ask for the outcome of a unit, because it has that durably. */
     public boolean isSettled(UUID id, long durable) {
         return !prepared.containsKey(id) && lastEnd <= durable;
     }

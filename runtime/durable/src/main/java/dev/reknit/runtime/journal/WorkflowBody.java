@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 public final class WorkflowBody {
     private static final ThreadLocal<Boolean> ACTIVE = ThreadLocal.withInitial(() -> false);
 
-    /** Spares other programs the lookup. A thread needs to see only its own write. */
+    /** Spares applications without workflows the lookup. A thread needs to see only its own write. */
     private static boolean used;
 
     private WorkflowBody() {}
@@ -56,7 +56,7 @@ public final class WorkflowBody {
         return used && ACTIVE.get();
     }
 
-    /** Refuses a durable change that each replay would repeat. */
+    /** Rejects a durable change that each replay would repeat. */
     public static void refuse(CheckpointGate method) {
         if (isActive()) {
             throw new RefusedCallException(

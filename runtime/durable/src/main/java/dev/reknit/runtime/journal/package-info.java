@@ -1,6 +1,6 @@
 /**
- * Calls that are in the log when they return: what {@link dev.reknit.Journaled} means. Start reading at {@link
- * dev.reknit.runtime.journal.JournalGate}, the constant of such a method.
+ * The gates and journal records of {@link dev.reknit.Journaled} methods, whose calls are durable when they return.
+ * Start reading at {@link dev.reknit.runtime.journal.JournalGate}, the constant of such a method.
  */
 @NullMarked
 package dev.reknit.runtime.journal;

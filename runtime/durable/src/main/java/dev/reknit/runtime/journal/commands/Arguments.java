@@ -11,18 +11,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the arguments of the calls on one object, one call after the other, behind room for their {@link Entry}: to copy one array into the log takes a
- * fraction of the time that it takes to put the numbers there one by one. For whoever has the object's lock.
+ * Encodes the arguments of one object's commands into a reused array, after space for their {@link Entry}. Copying one
+ * array into the journal is much faster than writing the fields one by one. Guarded by the object's lock.
  */
 public final class Arguments {
-    /** For the entry, and for the 0 that says that there are no {@link Identities}. */
+    /** The space for the entry, and for a count of 0 {@link Identities}. */
     private static final int ROOM = Entry.BYTES + Integer.BYTES;
 
     private final ClassTable classes = new ClassTable();
     private final CallEncoding encoding = new CallEncoding(classes, ROOM);
     private int length;
 
-    /** Says of which classes the arguments may be. */
+    /** Sets the classes that arguments may have. */
     public void allow(StateTypes readable) {
         classes.allow(readable);
     }
@@ -33,36 +33,36 @@ public final class Arguments {
     }
 
     /**
-     * All arguments were put.
+     * Finishes the encoding after all arguments were put.
      *
-     * @param known says which objects need not be written
-     * @throws dev.reknit.StateCaptureException if one cannot be saved
+     * @param known selects the objects that need not be written
+     * @throws dev.reknit.StateCaptureException if an argument cannot be saved
      */
     public void end(CallEncoding.Known known) {
         length = encoding.end(known) - ROOM;
     }
 
-    /** The objects that the last call was given, directly or not. */
+    /** Returns the objects reachable from the arguments of the last call. */
     public List<Object> objects() {
         return encoding.objects();
     }
 
-    /** How many classes there are in the calls so far. */
+    /** Returns the number of classes in the calls so far. */
     public int classes() {
         return classes.size();
     }
 
-    /** How many bytes they take. */
+    /** Returns the length of the encoded arguments. */
     public int length() {
         return length;
     }
 
-    /** Takes the entry of the last call, at its beginning. */
+    /** Returns the array at whose beginning the entry of the last call is to be written. */
     public byte[] entry() {
         return encoding.bytes();
     }
 
-    /** Writes that entry, and what the call was given. */
+    /** Writes that entry and the arguments. */
     public void writeTo(ByteBuffer to, @Nullable UuidSecret secret, Identities identities) {
         byte[] bytes = encoding.bytes();
         if (secret == null && identities.isEmpty()) {
@@ -78,9 +78,9 @@ public final class Arguments {
     }
 
     /**
-     * Describes classes.
+     * Returns the descriptors of the classes.
      *
-     * @param from how many to leave out, of those that came first
+     * @param from the number of classes to skip, in the order of their first use
      */
     public byte[] describe(int from) {
         return classes.describe(from);

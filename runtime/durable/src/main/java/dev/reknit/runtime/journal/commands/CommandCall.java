@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call that is logged as a command, or replayed. For one thread. The outermost call of a thread is the same object from one time to the next, so nothing of it
- * is read once its scope has ended, and with that the lock.
+ * One call that is logged as a command, or replayed. For one thread. The instance of an outermost call is reused, so
+ * none of its fields is read after its scope has ended and released the lock.
  */
 public final class CommandCall extends JournalGate.JournaledCall {
     private static final Undo CALL = new CallUndo();
@@ -30,39 +30,42 @@ public final class CommandCall extends JournalGate.JournaledCall {
 
     private final @Nullable UndoLog log;
 
-    /** Null for a call that is a checkpointed one and no more; as the journal. */
+    /** Null, as is the journal, for a call that writes no entry of its own. */
     private final @Nullable JournalOwner owner;
 
     private final @Nullable Journal journal;
     private final @Nullable CurrentCall current;
 
-    /** Whether it returns when its entry is safe; otherwise it leaves that to {@link JournalGate#awaitSafe}. */
+    /** Whether the call waits until its entry is durable; otherwise {@link JournalGate#awaitSafe} does. */
     private final boolean waits;
 
     private @Nullable JournaledMethod method;
 
-    /** Null for a call that is run again. */
+    /** The call's time and randomness; null for a replayed call. */
     private @Nullable RecordedInputs moment;
 
-    /** Where in the log that begins which the opening of the scope copied. */
+    /** Where the copies begin in the undo log that were made when the scope was opened. */
     private int opened;
 
-    /** What it was given: an entry that a checkpoint makes needless had it as it was then, so the checkpoint must have it, too. */
+    /**
+     * The objects reachable from the arguments. The call may have stored them, so the checkpoint that replaces its
+     * entry must consider them.
+     */
     private List<Object> given = List.of();
 
-    /** What to wait for: its entry, or the mark that it did not happen after all; 0 before it is written. */
+    /** The position to wait for: that of the entry, or of its abort record; 0 before either is appended. */
     private long position;
 
-    /** Where its changes begin in the log; -1 before its body is run. */
+    /** Where the call's changes begin in the undo log; -1 before its body runs. */
     private int mark = -1;
 
     private long hashBefore;
     private long hashAfter;
 
-    /** Null before a body is run, and if nobody will compare what it writes. */
+    /** Null before the body runs, and if a replay will not compare the written values. */
     private @Nullable WrittenHash values;
 
-    /** Set if it is every process that makes the call. */
+    /** Set if all members of a cluster apply the call. */
     private OrderedCalls.@Nullable Sent ordered;
 
     private CommandCall(Scope scope) {
@@ -118,7 +121,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         return call;
     }
 
-    /** A scope belongs to one thread, so the last call with it spares asking the thread. */
+    /** A scope belongs to one thread, so a call with the same scope saves the thread-local lookup. */
     private static CurrentCall currentCall(@Nullable CommandCall last, Scope scope) {
         return last != null && last.scope() == scope ? Objects.requireNonNull(last.current) : CurrentCall.ofThread();
     }
@@ -182,7 +185,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         return Objects.requireNonNull(ordered).answer();
     }
 
-    /** What is taken back from here on, by whichever scope, did not happen. */
+    /** Adds the undo entry that voids the call, whichever scope rolls it back. */
     private void begin() {
         UndoLog log = Objects.requireNonNull(this.log);
         hashBefore = Objects.requireNonNull(journal).hash();
@@ -280,7 +283,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         }
     }
 
-    /** What another thread has written meanwhile will not be there when the call is run again. */
+    /** Returns null if another thread has written to the state meanwhile, since a replay will lack that write. */
     private @Nullable WrittenHash comparable() {
         if (values != null && moment != null && Objects.requireNonNull(owner).isChangedOutside()) {
             values.end();
@@ -301,12 +304,15 @@ public final class CommandCall extends JournalGate.JournaledCall {
         }
     }
 
-    /** A call that had returned is taken back by one around it, which must not end before that is safe, too. */
+    /**
+     * Voids a call that has returned, because an enclosing one is rolled back. That one ends only when the abort record
+     * is durable.
+     */
     private void abort(Journal journal) {
         try {
             position = journal.abort(position);
         } catch (StoreException ended) {
-            return; // The store has told so itself, and refuses every call from now on.
+            return; // The store has reported that, and rejects every call from now on.
         }
         long aborted = position;
         Durability durability = Objects.requireNonNull(method).durability();

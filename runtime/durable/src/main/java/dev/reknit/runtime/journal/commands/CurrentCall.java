@@ -4,32 +4,33 @@ import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.SameInputs;
 import org.jspecify.annotations.Nullable;
 
-/** The journaled call that a thread is in; one of these for each thread. */
+/** The command that a thread is running. Each thread has one instance. */
 public final class CurrentCall {
     private static final ThreadLocal<CurrentCall> THREADS = ThreadLocal.withInitial(CurrentCall::new);
 
-    /** Whether there ever was a journaled call in this process. A thread that made one reads true. */
+    /** Whether this process has ever run a command. A thread needs to see only its own write. */
     private static boolean used;
 
     private @Nullable Journal journal;
 
-    /** Null if it is the one that the journal has for all its calls: to store a reference costs a fence with G1. */
+    /**
+     * Null for the inputs that the journal reuses for all its calls, because storing a reference costs a fence with G1.
+     */
     private @Nullable RecordedInputs moment;
 
-    /** Of the call that replicas make alike, also outside of journaled calls; null if there is none. */
+    /** The inputs of a call that all replicas make, which need not be journaled; null if there is none. */
     private @Nullable RecordedInputs shared;
 
-    /** That of the standby which makes that call, and writes nothing; null if the primary does. */
+    /** The journal of the standby that makes that call, and appends nothing; null while the primary makes it. */
     private @Nullable Journal follower;
 
     private CurrentCall() {}
 
-    /** That of this thread. */
     public static CurrentCall ofThread() {
         return THREADS.get();
     }
 
-    /** What this thread knows of time and chance; null outside of journaled calls. */
+    /** Returns the time and randomness of this thread's call; null if it is in none that records them. */
     public static @Nullable RecordedInputs moment() {
         return used ? THREADS.get().inputs() : null;
     }
@@ -38,7 +39,7 @@ public final class CurrentCall {
         return moment == null && journal != null ? journal.inputs() : moment;
     }
 
-    /** Whose call it is; null for none. */
+    /** Returns the journal of the command; null if there is none. */
     public @Nullable Journal journal() {
         return journal;
     }
@@ -67,7 +68,7 @@ public final class CurrentCall {
         return follower == standby;
     }
 
-    /** Has a replica make a call; what is returned puts back what was before. */
+    /** Sets the inputs for the call of one replica. Closing the result restores the previous ones. */
     public SameInputs.Use repeat(@Nullable Journal within, RecordedInputs inputs, @Nullable Journal standby) {
         Journal journalBefore = journal;
         Journal followerBefore = follower;

@@ -6,31 +6,37 @@ import dev.reknit.runtime.state.Digests;
 import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
-/** What the call on an object did that returned last, as far as hashes tell. For whoever has the object's lock. */
+/**
+ * The call digest: hashes of the effects of the call that returned last, by which a replay detects divergence. Guarded
+ * by the object's lock.
+ */
 public final class Done {
     private static final int WRITTEN_FROM = Long.SIZE - WrittenHash.BITS;
 
     private final Digests digests = new Digests();
 
-    /** Of what the calls on the object did, this one included: the values that it replaced in fields and arrays, and its result. */
+    /**
+     * The hash of all calls including this one: of the old values that they replaced in fields and arrays, and of their
+     * results.
+     */
     private long replaced;
 
     private int collections;
 
-    /** As {@link WrittenHash} has it. */
+    /** The {@link WrittenHash} of the new values. */
     private long written;
 
-    /** Whether that has all that was written. */
+    /** Whether that covers all writes. */
     private boolean whole;
 
     /**
-     * Looks what a call did.
+     * Computes the digest of a call.
      *
-     * @param opened where that begins in the log which was copied for it
-     * @param mark where its changes begin in the log
-     * @param before the hash of the calls before it
-     * @param outcome that of its result
-     * @param values has what collections were given; null if it is unknown what was written
+     * @param opened where the copies for the call begin in the undo log
+     * @param mark where its changes begin
+     * @param before the hash of the earlier calls
+     * @param outcome the hash of its result
+     * @param values has the values that were put into collections; null if the written values are unknown
      */
     void look(UndoLog log, int opened, int mark, long before, long outcome, @Nullable WrittenHash values) {
         log.digestSince(opened, mark, digests, values);
@@ -43,12 +49,12 @@ public final class Done {
         whole = values != null && values.isWhole();
     }
 
-    /** The same, as the first version of the log has it. */
+    /** Computes the digest as the first format of the journal did. */
     void lookAsFirstVersion(UndoLog log, int mark, long before, long outcome) {
         set(Digest.mix(Digest.mix(before, log.digestSince(mark)), outcome), 0, WrittenHash.UNKNOWN);
     }
 
-    /** The call has changed a collection without entries, which a checkpoint may bring back as a tracked one. */
+    /** Notes that the call has changed an untracked collection, which recovery may restore as a tracked one. */
     void forgetCollections() {
         collections = 0;
     }
@@ -59,22 +65,24 @@ public final class Done {
         written = ofWritten;
     }
 
-    /** The hash of how it changed collections; 0 for unknown, if something was copied that cannot log its changes. */
+    /** Returns the hash of the changes to collections; 0 if it is unknown, because an untracked object was copied. */
     public int collections() {
         return collections;
     }
 
     /**
-     * The hash of the calls up to this one. What was written lies over the upper bits of what was replaced: who makes the call again can take
-     * the two apart, and in the entries of earlier versions it is unknown.
+     * Returns the hash of the calls up to this one. The hash of the new values is XORed into the upper bits of that of
+     * the old ones, so a replay can separate the two. In entries of earlier releases it counts as unknown.
      */
     public long after() {
         return replaced ^ written << WRITTEN_FROM;
     }
 
     /**
-     * Whether this is, as far as it is known, what the call did at first. If only one of them copied something, as with classes that the build has
-     * woven and that the agent weaves, or a list that a stream has made, they may differ in what they replaced; if they do not, what they wrote tells.
+     * Returns whether this replay matches the original call, as far as the hashes show. If only one of the two copied
+     * an object, the old values may differ legitimately: for example between classes woven by the build and by the
+     * agent, or for a list that a stream created. Then only different new values with the same old ones count as
+     * divergence.
      */
     boolean isAs(Entry first) {
         if (!first.returned()) {
@@ -89,7 +97,7 @@ public final class Done {
         return replacedSame && first.collections() == collections && !wroteOther;
     }
 
-    /** Whether {@link #isAs} would have found any difference. Of what is copied, it cannot tell all. */
+    /** Returns whether {@link #isAs} would have detected any difference. It cannot for copied objects. */
     boolean isComparedWhole(Entry first) {
         return whole
                 && first.collections() != 0

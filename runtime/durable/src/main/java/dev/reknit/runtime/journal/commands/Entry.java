@@ -10,16 +10,16 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands before the arguments in the record of a call.
+ * The fixed fields before the arguments in the record of a command.
  *
  * @param object the number of the object
- * @param method the number of the method in the object's last declaration before
- * @param millis when it was called, in ms since 1970-01-01T00:00Z
- * @param nanos the same by {@link System#nanoTime}
- * @param seed of what the call drew by chance
- * @param before a hash of what the journaled calls on the object before this one did
- * @param after the same with this one; {@code before} where that was not known yet
- * @param collections a hash of how this one changed collections; 0 for unknown
+ * @param method the number of the method in the object's preceding declaration
+ * @param millis the time of the call, in ms since 1970-01-01T00:00Z
+ * @param nanos that time by {@link System#nanoTime}
+ * @param seed of the call's random numbers
+ * @param before the hash of the object's earlier calls
+ * @param after the hash including this call; equal to {@code before} if the entry was written before the body ran
+ * @param collections a hash of this call's changes to collections; 0 if unknown
  * @param returned whether the call had returned when the entry was written
  * @param secret from which the call's UUIDs are derived; null if the entry has none
  */
@@ -34,13 +34,16 @@ public record Entry(
         int collections,
         boolean returned,
         @Nullable UuidSecret secret) {
-    /** How long one is in a record of {@link RecordType#RETURNED}, without its secret. */
+    /** The length in a record of {@link RecordType#RETURNED}, without the secret. */
     public static final int BYTES = 2 * Integer.BYTES + 6 * Long.BYTES;
 
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /** Writes one at the beginning of an array, as {@link JournalRecord.Call} reads it. The caller appends the secret. */
+    /**
+     * Writes an entry at the beginning of an array, as {@link JournalRecord.Call} reads it. The caller appends the
+     * secret.
+     */
     public static void write(
             byte[] to, long object, int method, RecordedInputs moment, long before, long after, int collections) {
         LONGS.set(to, 0, object);

@@ -10,15 +10,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What runs the entries of a method that is declared in the log. Parameters are found by their names; where one of them has no parameter of its
- * name any more, or the names are not known, by their places.
+ * Maps a method that the journal declares to the current method that replays its entries. Parameters are matched by
+ * name; by position if a stored name no longer exists, or the names are unknown.
  *
- * @param method the method of today; null if there is none
- * @param entry the name and version that entries have
- * @param stored the parameters that they have
- * @param today those of the method, by the names that they have in entries
- * @param generic what their arguments are held against
- * @param lost the names of those in entries that the method has not, neither by name nor by place
+ * @param method the current method; null if there is none
+ * @param entry the name and version in the entries
+ * @param stored the parameters in the entries
+ * @param today the parameters of the current method, under the names that the entries use
+ * @param generic the generic types to which the arguments are converted
+ * @param lost the names of the stored parameters that match none, by name or by position
  */
 public record EntryInvoker(
         @Nullable JournaledMethod method,
@@ -49,7 +49,7 @@ public record EntryInvoker(
         return new EntryInvoker(method, entry, stored, CallShape.of(entry, names, types), generic, lost);
     }
 
-    /** What is called, for messages. */
+    /** Names the method for messages. */
     public String called() {
         return method == null ? entry : method.toString();
     }
@@ -62,7 +62,10 @@ public record EntryInvoker(
         return names;
     }
 
-    /** Whether they are those of the source: a class that was compiled without them has {@code arg0}, {@code arg1} and so on. */
+    /**
+     * Returns false for {@code arg0}, {@code arg1} and so on, which a class has that was compiled without parameter
+     * names.
+     */
     private static boolean hasNames(List<String> parameters) {
         for (int i = 0; i < parameters.size(); i++) {
             if (!parameters.get(i).equals("arg" + i)) {
@@ -72,7 +75,7 @@ public record EntryInvoker(
         return false;
     }
 
-    /** The parameters of a method's descriptor, one by one. */
+    /** Splits a method descriptor into the descriptors of its parameters. */
     static List<String> types(String descriptor) {
         List<String> types = new ArrayList<>();
         int at = 1;

@@ -9,31 +9,32 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a journaled call knows of time and chance: what its entry has, so that it knows the same when it is run again. Time stands still during
- * the call, but {@link #nanoTime} rises by a microsecond each time, so that loops which wait for it end. Random numbers come from the
- * entry's seed. UUIDs come from a {@link UuidSecret}, which is generated only when the call asks for one. For one thread.
+ * The time and randomness of a journaled call. Its entry records them, so a replay gets the same. Time stands still
+ * during the call, but {@link #nanoTime} advances by a microsecond with each reading, so that waiting loops end. Random
+ * numbers come from the entry's seed. UUIDs come from a {@link UuidSecret}, which is generated only when the call asks
+ * for one. For one thread.
  */
 public final class RecordedInputs {
     private static final long STEP_NANOS = TimeUnit.MICROSECONDS.toNanos(1);
 
-    /** Of one moment of this process, so that the one tells the other. */
+    /** Both clocks at one instant, to convert between them. */
     private static final long START_MILLIS = System.currentTimeMillis();
 
     private static final long START_NANOS = System.nanoTime();
 
     private long millis;
 
-    /** As somebody has read it who asked first, or as the log has it. */
+    /** The first reading of the call, or the recorded value. */
     private long nanos;
 
     private boolean hasNanos;
     private boolean timeRead;
     private long seed;
 
-    /** Null until somebody asks, unless the log has it. */
+    /** Null until the call reads it, unless it was recorded. */
     private @Nullable Region region;
 
-    /** The one that this repeats, which has to know if it is asked where it is; null if none. */
+    /** The inputs that these repeat, and that must record a reading of the region; null if there are none. */
     private @Nullable RecordedInputs first;
 
     private long readings;
@@ -55,14 +56,14 @@ public final class RecordedInputs {
     /** Replays the UUIDs of an entry without a secret, as releases before format 4 generated them. */
     private @Nullable RandomGenerator legacyUuids;
 
-    /** Now, in this place. */
+    /** Creates the inputs of a call that begins now. */
     public RecordedInputs(long seed) {
         this.millis = System.currentTimeMillis();
         this.seed = seed;
         this.original = true;
     }
 
-    /** Becomes those of the next call: now, in this place. */
+    /** Resets these inputs for the next call, which begins now. */
     public RecordedInputs renew(long nextSeed) {
         millis = System.currentTimeMillis();
         seed = nextSeed;
@@ -78,12 +79,12 @@ public final class RecordedInputs {
     }
 
     /**
-     * A moment that the log has.
+     * Creates recorded inputs.
      *
      * @param millis since 1970-01-01T00:00Z
-     * @param nanos as {@link System#nanoTime} had it
+     * @param nanos by {@link System#nanoTime}
      * @param secret null if the entry has none
-     * @param region where it is; null for where this process is when somebody asks first
+     * @param region null for the defaults of this process when they are first read
      */
     public RecordedInputs(long millis, long nanos, long seed, @Nullable UuidSecret secret, @Nullable Region region) {
         this.millis = millis;
@@ -94,14 +95,14 @@ public final class RecordedInputs {
         this.region = region;
     }
 
-    /** The same time and chance from their beginning, for another replica. */
+    /** Returns the same inputs from their beginning, for another replica. */
     public RecordedInputs again() {
         RecordedInputs same = new RecordedInputs(millis, nanos(), seed, null, null);
         same.first = this;
         return same;
     }
 
-    /** Those of a call within this one: the same time, and other chances each time. */
+    /** Returns the inputs of a nested call: the same time, and different random numbers for each such call. */
     public RecordedInputs next() {
         long index = seeds;
         RecordedInputs nested = new RecordedInputs(millis, nanos(), nextSeed(), null, null);
@@ -120,7 +121,10 @@ public final class RecordedInputs {
         return timeRead;
     }
 
-    /** As {@link System#nanoTime} had it; to the millisecond if nobody has asked, since reading it takes longer than all else here. */
+    /**
+     * Returns the time by {@link System#nanoTime}. Unless the call has read that clock, the value is derived from the
+     * milliseconds, since a reading costs more than all else here.
+     */
     public long nanos() {
         return hasNanos ? nanos : START_NANOS + TimeUnit.MILLISECONDS.toNanos(millis - START_MILLIS);
     }
@@ -138,7 +142,7 @@ public final class RecordedInputs {
         return known;
     }
 
-    /** The same; null if nobody has asked. */
+    /** Returns the region if the call has read it; otherwise null. */
     public @Nullable Region regionIfAsked() {
         return region;
     }
@@ -152,7 +156,7 @@ public final class RecordedInputs {
         return nanos + STEP_NANOS * readings++;
     }
 
-    /** Numbers; the same generator each time. */
+    /** Returns the call's generator of random numbers. */
     public RandomGenerator numbers() {
         RandomGenerator known = numbers;
         if (known == null) {
@@ -162,12 +166,12 @@ public final class RecordedInputs {
         return known;
     }
 
-    /** A seed for a generator of the application's own; another each time. */
+    /** Returns a new seed for a generator that the application creates. */
     public long nextSeed() {
         return Digest.mix(Digest.mix(seed, 2), seeds++);
     }
 
-    /** A UUID of version 4. */
+    /** Returns the call's next UUID of version 4. */
     public UUID nextUuid() {
         UuidSecret known = secret();
         if (known != null) {

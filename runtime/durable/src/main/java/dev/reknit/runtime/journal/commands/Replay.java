@@ -30,8 +30,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the calls of one object again, in their order, without writing them. What the log says did not happen is passed over. Runs
- * as often as one likes from the same state with the same outcome, so a crash in the middle does no harm.
+ * Replays the calls of one object in order, without appending them, and skips the void ones. A replay can be repeated
+ * from the same state with the same result, so a crash during it does no harm.
  */
 public final class Replay implements RecordReader {
     private final Journal journal;
@@ -43,29 +43,29 @@ public final class Replay implements RecordReader {
     private final LongFunction<@Nullable Object> objects;
     private CallDecoding arguments;
 
-    /** By the numbers of the last declaration. */
+    /** By the method numbers of the last declaration. */
     private final List<EntryInvoker> runners = new ArrayList<>();
 
     private byte[] bytes = new byte[1024];
 
-    /** Whether there was a declaration that does not build on another. There is one between each checkpoint and the next call. */
+    /** Whether a self-contained declaration was read. There is one between each checkpoint and the next call. */
     private boolean isDeclared;
 
     private long done;
     private long diverged;
 
     /** The methods that have diverged. */
-    private final Set<String> toldOf = new HashSet<>();
+    private final Set<String> divergedMethods = new HashSet<>();
 
-    /** Those of which a call could be compared only in part. */
+    /** The methods of which a call could be compared only in part. */
     private final Set<JournaledMethod> uncompared = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
     private long lastRun;
 
-    /** Null before the first. */
+    /** Null before the first call. */
     private @Nullable EntryInvoker lastRunner;
 
-    /** Where the process was that made the calls; null if nothing says so. */
+    /** The time zone and locales of the original calls; null if they were not recorded. */
     private @Nullable Region region;
 
     public Replay(
@@ -87,10 +87,10 @@ public final class Replay implements RecordReader {
     }
 
     /**
-     * Runs them.
+     * Replays the calls.
      *
-     * @throws ReplayException if one cannot be run; the object is as the one before left it
-     * @throws StoreException if the log cannot be read
+     * @throws ReplayException if one cannot be replayed; the object is as the previous call left it
+     * @throws StoreException if the journal cannot be read
      */
     public ReplayResult run(RecordSource records) {
         CurrentCall.ofThread().apart(() -> records.read(after, this));
@@ -112,7 +112,7 @@ public final class Replay implements RecordReader {
         }
     }
 
-    /** What it says of methods holds from here on; of classes it has all, or those that are new since the one before. */
+    /** The methods replace the earlier ones. The classes either do so too, or are added to the earlier ones. */
     private void declared(Declaration declaration, byte[] classes) {
         runners.clear();
         for (DeclaredMethod each : declaration.methods()) {
@@ -147,11 +147,11 @@ public final class Replay implements RecordReader {
         listener.progress(++done);
     }
 
-    /** Whether what the calls before this one did, and all else that changed the object, is what was done at first. */
+    /** Checks that the replay so far has led to the state that the original call met. */
     private void checkBefore(long position, Entry entry) {
         boolean same = entry.before() == journal.hash();
         if (!same && isDeclared && logged.hasAbortedBetween(Math.max(after, lastRun), position)) {
-            // It was made between a call and the taking back of that by one on another object.
+            // The original ran after a call that an enclosing call on another object rolled back later.
             journal.hash(entry.before());
             same = true;
         }
@@ -170,7 +170,7 @@ public final class Replay implements RecordReader {
     private void diverged(long position, String method, long hash) {
         journal.hash(hash);
         diverged++;
-        if (toldOf.add(method)) {
+        if (divergedMethods.add(method)) {
             listener.diverged(position, method);
         }
     }
@@ -248,7 +248,9 @@ public final class Replay implements RecordReader {
         }
     }
 
-    /** An entry that does not say that its call returned is compared with the next one, by what it has replaced. */
+    /**
+     * An entry of the first format has no hash of its own effects; {@link #checkBefore} checks it with the next entry.
+     */
     private void compare(long position, Entry entry, JournaledMethod method) {
         Done now = journal.lastDone();
         if (!now.isAs(entry)) {
@@ -263,7 +265,10 @@ public final class Replay implements RecordReader {
         }
     }
 
-    /** Whether the call returned is known from its entry, or from what stands behind it: had it thrown, there would be a mark. */
+    /**
+     * For an entry of the first format, later records show that the call returned: a failure would have left an abort
+     * record.
+     */
     private ReplayException threw(long position, Entry entry, JournaledMethod method, Throwable failure) {
         boolean returned = entry.returned() || position < logged.last() || journal.hasEndedWellAfter(position);
         String found = "it throws " + failure
