@@ -135,6 +135,7 @@ class ReferenceTest {
             events retained                       | runtime.jmx.LatestEvents.MAX_EVENTS
             objects that methods have returned    | runtime.durable.changes.WatchList.MAX_HANDED_OUT
             objects that calls have stored        | runtime.durable.changes.WatchList.MAX_ARGUMENTS
+            bytes in those stored objects         | runtime.durable.changes.WatchList.MAX_ARGUMENT_BYTES
             elements of a watched                 | runtime.durable.changes.WatchList.MAX_ELEMENTS
             references searched                   | runtime.state.KeptParts.MAX_REFERENCES
             seconds that shutdown waits           | runtime.durable.checkpoint.CheckpointTask.MAX_SHUTDOWN_WAIT_SECONDS
