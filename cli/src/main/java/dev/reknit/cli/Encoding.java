@@ -16,16 +16,16 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Texts on their way in and out, in UTF-8 whatever the locale says: where it is C, as in cron, systemd and many containers, Java writes and reads
- * a question mark for each letter beyond ASCII.
+ * Reads arguments and writes output in UTF-8, regardless of the locale. In the C locale, as under cron, systemd and
+ * many containers, Java would replace each non-ASCII character with a question mark.
  */
 public final class Encoding {
-    /** On Linux, the arguments of this process as they were given, each with a 0 behind it. */
+    /** On Linux, the raw arguments of this process, each terminated by a zero byte. */
     private static final Path GIVEN = Path.of("/proc/self/cmdline");
 
     private Encoding() {}
 
-    /** Writes texts. A console of Windows has an encoding of its own. */
+    /** Returns a writer for text output. A Windows console keeps its own encoding. */
     static PrintWriter writer(OutputStream to) {
         Console console = System.console();
         boolean isOfWindows = System.getProperty("os.name", "").startsWith("Windows");
@@ -33,7 +33,7 @@ public final class Encoding {
         return new PrintWriter(new OutputStreamWriter(to, charset), true);
     }
 
-    /** The arguments of this program as they were meant, as far as the system tells. */
+    /** Returns the arguments decoded as UTF-8, if the system exposes their raw bytes. */
     static String[] arguments(String... read) {
         if (Arrays.stream(read).allMatch(Encoding::isAscii) || !Files.isReadable(GIVEN)) {
             return read;
@@ -51,9 +51,9 @@ public final class Encoding {
     }
 
     /**
-     * Puts the last of the arguments that a process was given in the place of those that its JVM read, if they are in UTF-8.
+     * Replaces the arguments that the JVM decoded with the last raw arguments of the process, if those are valid UTF-8.
      *
-     * @param given each with a 0 behind it; those of the JVM come first
+     * @param given the raw arguments, each terminated by a zero byte; the JVM's own options come first
      */
     public static String[] restored(String[] read, byte[] given) {
         List<String> all = new ArrayList<>();
@@ -77,7 +77,7 @@ public final class Encoding {
         return restored;
     }
 
-    /** Empty if it is not UTF-8. */
+    /** Decodes UTF-8. Returns an empty string for invalid input. */
     private static String decoded(ByteBuffer text) {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(text).toString();
@@ -86,7 +86,7 @@ public final class Encoding {
         }
     }
 
-    /** What is the same however it was read. */
+    /** Returns the characters that every decoding preserves. */
     private static String ascii(String text) {
         return text.replaceAll("[^\\x00-\\x7f]|\\?", "");
     }

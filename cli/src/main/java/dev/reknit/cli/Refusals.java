@@ -17,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Says on the error stream why a command does nothing, or does not go on: in words, or with {@code --json} as a JSON object. */
+/** Reports on stderr why a command was rejected or has failed: as text, or with {@code --json} as a JSON object. */
 final class Refusals implements IExecutionExceptionHandler, IParameterExceptionHandler {
     private static final String JSON = "--json";
     private static final String VERBOSE = "--verbose";

@@ -103,7 +103,7 @@ import picocli.CommandLine.ScopeType;
             "3:failed: no such store or object, a wrong key, or damage"
         })
 public final class Reknit {
-    /** Saved lists may be linked through very many objects, and are walked along. */
+    /** A large stack, because saved linked lists may be very long, and are traversed recursively. */
     private static final long STACK_BYTES = 1L << 30;
 
     @Mixin
@@ -132,7 +132,7 @@ public final class Reknit {
             line.usage(err);
             return ExitCode.USAGE;
         }
-        // A request for help would hide that there is no such command.
+        // Drop --help, which would hide that the command does not exist.
         boolean isUnknown = !words[0].startsWith("-")
                 && !words[0].startsWith("@")
                 && !line.getSubcommands().containsKey(words[0]);
@@ -160,7 +160,10 @@ public final class Reknit {
         return line;
     }
 
-    /** Only the one that is asked for, if there is one: to read the options of all takes longer than many a command. */
+    /**
+     * Registers only the requested command if possible, since building the options of all takes longer than many
+     * commands do.
+     */
     private static CommandLine commands(String[] arguments) {
         for (Class<?> each : Reknit.class.getAnnotation(Command.class).subcommands()) {
             if (arguments.length > 0
@@ -171,7 +174,7 @@ public final class Reknit {
         return new CommandLine(new Reknit());
     }
 
-    /** What all commands have. */
+    /** The options that all commands share. */
     @Command(name = "reknit")
     static final class Root {
         @Option(

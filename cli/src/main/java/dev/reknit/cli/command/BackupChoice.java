@@ -75,7 +75,7 @@ final class BackupChoice {
         return all;
     }
 
-    /** Nothing is known of an unreadable backup but its number, so it may be the one that is meant. */
+    /** Only the number of an unreadable backup is known, so it may be the one that the user means. */
     private void refuseUnreadable(BackupRepository backups, List<Backup> all) {
         long before = before(all).map(Backup::number).orElse(0L);
         long after = all.stream()

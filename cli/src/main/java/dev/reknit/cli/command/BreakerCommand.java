@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
                 + " breakers. A breaker appears with its first call, or at the start for a Spring bean; per-key and"
                 + " per-instance breakers are not listed.")
 public final class BreakerCommand implements Callable<Integer> {
-    /** What can be done, with the operation of the bean. */
+    /** The target states, each with its JMX operation. */
     enum State {
         OPEN("forceOpen"),
         CLOSED("forceClosed"),

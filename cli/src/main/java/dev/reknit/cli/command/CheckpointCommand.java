@@ -78,7 +78,10 @@ public final class CheckpointCommand implements Callable<Integer> {
         }
     }
 
-    /** Whether an object, {@code com.acme.Inventory "north"}, has a name and key; any key if there is none. */
+    /**
+     * Returns whether an object label such as {@code com.acme.Inventory "north"} has a name and key. A null key matches
+     * any.
+     */
     public static boolean isMeant(String object, String name, @Nullable String key) {
         int quote = object.endsWith("\"") ? object.indexOf(" \"") : -1;
         String itsName = quote < 0 ? object : object.substring(0, quote);

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
-/** Which object of which store a command is about. */
+/** The arguments that select objects of a store. */
 final class ObjectArguments extends StoreArguments {
     private static final int MOST_NAMED = 10;
 
@@ -31,7 +31,7 @@ final class ObjectArguments extends StoreArguments {
     @Parameters(index = "2", arity = "0..1", paramLabel = "KEY", description = "Its key, if it has one.")
     private @Nullable String key;
 
-    /** Where several processes share a store, each object has a place of its own. */
+    /** Returns the location to read. In a shared store, each object has its own. */
     @Override
     public StorePlace place() {
         StorePlace all = super.place();
@@ -51,7 +51,7 @@ final class ObjectArguments extends StoreArguments {
                 + ". All of them: reknit list " + Texts.argument(all.text()));
     }
 
-    /** Passes on all that fit, in order; none only if the store has none and none is asked for. */
+    /** Passes on all matching objects, in order. Throws if a name was given and nothing matches. */
     void select(Holdings holdings, Consumer<StoredObject> to) {
         if (name == null) {
             holdings.all().forEach(to);
@@ -89,7 +89,7 @@ final class ObjectArguments extends StoreArguments {
         }
     }
 
-    /** Whether an object is one that the command is about. */
+    /** Returns whether the arguments select an object. */
     boolean fits(Identity identity) {
         return (name == null || identity.name().equals(name) || identity.name().endsWith("." + name))
                 && (key == null || key.equals(identity.key()));
@@ -112,7 +112,7 @@ final class ObjectArguments extends StoreArguments {
                 + ".";
     }
 
-    /** A command about an object, for the user to give. */
+    /** Returns a command line for an object, to suggest to the user. */
     String command(String command, StoredObject holding) {
         String ofKey = holding.key() == null ? "" : " " + Texts.argument(holding.key());
         return "reknit " + command + " " + Texts.argument(place().toString()) + " " + Texts.argument(holding.name())
@@ -131,7 +131,7 @@ final class ObjectArguments extends StoreArguments {
                 + more;
     }
 
-    /** The only one that fits. */
+    /** Returns the only matching object, or throws. */
     StoredObject one(Holdings holdings) {
         Sample fitting = new Sample();
         select(holdings, fitting);

@@ -92,7 +92,7 @@ public final class StatusCommand implements Callable<Integer> {
         return !process.beans("Runtime", "CountingSuccesses").containsValue(List.of("false"));
     }
 
-    /** An object with one more entry. */
+    /** Adds the entry {@code program} to a JSON object. */
     private static String withProgram(String object, String program) {
         return object.substring(0, object.length() - 1) + ",\"program\":" + program + "}";
     }

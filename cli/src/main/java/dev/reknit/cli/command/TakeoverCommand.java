@@ -115,7 +115,7 @@ public final class TakeoverCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new CannotException("The quorum cannot be used: " + e.getMessage() + ".");
         } finally {
-            // Also if what came after the take-over has failed.
+            // Print the result even if a step after the takeover has failed.
             if (!lines.isEmpty()) {
                 (arguments.json ? List.of(Json.of(facts)) : lines)
                         .forEach(spec.commandLine().getOut()::println);
@@ -172,7 +172,7 @@ public final class TakeoverCommand implements Callable<Integer> {
             standby.checkUsable(new ReadOnlyFolder(to));
         }
         Path scratch = scratch(to);
-        // Looked at first: what it acknowledges while the drill runs would not have been lost.
+        // Read the primary first: calls that it acknowledges during the drill would not have been lost.
         try (StoreView compared = first == null ? null : StrandedCalls.view(first, keys);
                 Folder folder = DiskFolder.open(scratch.resolve("store"))) {
             StrandedCalls lost = compared == null ? null : StrandedCalls.of(compared, standby, event -> {});
@@ -197,7 +197,7 @@ public final class TakeoverCommand implements Callable<Integer> {
         }
     }
 
-    /** On the disk that a take-over would use. */
+    /** Returns a scratch folder, if possible on the disk that a takeover would use. */
     private static Path scratch(@Nullable Path to) throws IOException {
         Path above = to == null ? null : to.toAbsolutePath().getParent();
         return above != null && Files.isWritable(above)

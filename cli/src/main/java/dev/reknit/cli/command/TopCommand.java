@@ -47,7 +47,7 @@ public final class TopCommand implements Callable<Integer> {
             description = "The number of updates; by default, runs until interrupted.")
     private long times = Long.MAX_VALUE;
 
-    /** What a method did since the last look. */
+    /** The changes of a method's counters since the previous reading. */
     private record Row(String method, long[] changes) {
         long troubles() {
             return changes[1] + changes[2] + changes[3];
@@ -58,7 +58,7 @@ public final class TopCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         try (LiveProcess process = LiveProcess.of(pid)) {
             boolean begun = process.countSuccesses(true);
-            // Ctrl-C runs no finally.
+            // Ctrl-C skips finally blocks.
             Thread restore = new Thread(() -> stopCounting(process, begun));
             Runtime.getRuntime().addShutdownHook(restore);
             try {
@@ -96,7 +96,7 @@ public final class TopCommand implements Callable<Integer> {
                 process.countSuccesses(false);
             }
         } catch (IOException gone) {
-            // Then it counts nothing.
+            // A process that has ended counts nothing anyway.
         }
     }
 
@@ -116,7 +116,7 @@ public final class TopCommand implements Callable<Integer> {
         return rows;
     }
 
-    /** What a bean of another release does not have is empty. */
+    /** Parses an attribute. One that the bean of another release lacks is empty. */
     private static long number(String value) {
         return value.isEmpty() ? 0 : Long.parseLong(value);
     }

@@ -50,7 +50,7 @@ final class WhenArguments {
         return checkpoint != null;
     }
 
-    /** The time that was asked for, if its zone is this machine's, since the user did not say that; null otherwise. */
+    /** Returns the requested time if the user gave no zone, so that the local one was assumed; otherwise null. */
     @Nullable
     String localTime() {
         return at != null && at.isLocal() ? at.text() : null;

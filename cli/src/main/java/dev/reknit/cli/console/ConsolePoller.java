@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Repeats a reading on its own thread, so that a frozen process or a slow disk blocks no page. Thread-safe. */
 final class ConsolePoller<T> implements AutoCloseable {
-    /** A pause is at least so many times as long as a reading, which limits the load on the source. */
+    /** The minimum ratio of a pause to the duration of a reading, which limits the load on the source. */
     private static final int IDLE_FACTOR = 3;
 
     private final Thread thread;

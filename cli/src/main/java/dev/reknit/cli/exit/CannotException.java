@@ -1,6 +1,6 @@
 package dev.reknit.cli.exit;
 
-/** A command cannot do what it is asked for; the message says why, and what would help. */
+/** Thrown when a command cannot do its job. The message has the reason and the remedy. */
 public final class CannotException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -8,7 +8,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** One checkpoint of an object, as its store has it. */
+/** One stored checkpoint of an object. */
 public record Checkpoint(Snapshot snapshot, CheckpointHeader header) {
     private static final DateTimeFormatter WRITTEN =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
@@ -21,12 +21,12 @@ public record Checkpoint(Snapshot snapshot, CheckpointHeader header) {
         return snapshot.position();
     }
 
-    /** When it was written: always as long, to the millisecond, so that {@code --at} takes it back. */
+    /** Returns the time of writing, in a fixed-width format with milliseconds that {@code --at} accepts. */
     public String written() {
         return text(snapshot.created());
     }
 
-    /** A time in that form. */
+    /** Formats a time like {@link #written}. */
     public static String text(Instant time) {
         return WRITTEN.format(time);
     }

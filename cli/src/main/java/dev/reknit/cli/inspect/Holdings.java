@@ -48,7 +48,7 @@ public final class Holdings {
         index = new StoreIndex(store);
     }
 
-    /** Reads them. Snapshots whose heads are damaged are left out. */
+    /** Indexes the objects of a store. Snapshots with damaged heads are skipped. */
     public static Holdings of(Store store) {
         Holdings holdings = new Holdings(store);
         StoreIndex index = holdings.index.build(holdings::add, JournalRecord.reader(holdings::note));
@@ -62,7 +62,7 @@ public final class Holdings {
         return holdings;
     }
 
-    /** The same, for commands about the past: includes the objects that were removed since the last compaction. */
+    /** Like {@link #of(Store)}, and optionally includes the objects that were removed since the last compaction. */
     public static Holdings of(Store store, boolean includesRemoved) {
         Holdings holdings = of(store);
         if (includesRemoved) {
@@ -220,7 +220,7 @@ public final class Holdings {
         return Objects.requireNonNullElseGet(named(number), () -> new Identity("object " + number, null));
     }
 
-    /** Who has a number in the log; null if nothing that is left tells. */
+    /** Returns the object with a number in the journal; null if no remaining record names it. */
     @Nullable
     public Identity named(long number) {
         if (!names.containsKey(number) && !hasPackedNames && !packs().all().isEmpty()) {
@@ -237,13 +237,13 @@ public final class Holdings {
         return names.get(number);
     }
 
-    /** Where the mark is which says that a call did not happen; null if it did. */
+    /** Returns the position of the abort record of a call; null if the call was not aborted. */
     @Nullable
     Long mark(long call) {
         return marks.get(call);
     }
 
-    /** How many calls on an object behind a position happened, atomic ones that changed it among them. */
+    /** Counts the committed calls on an object after a position, including atomic calls that changed it. */
     public long calls(Store store, StoredObject holding, long after) {
         LoggedObject logged = holding.logged();
         long[] calls = {0};

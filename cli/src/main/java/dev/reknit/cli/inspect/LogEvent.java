@@ -8,22 +8,22 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the log says happened. */
+/** An event in the journal. */
 public sealed interface LogEvent {
-    /** Where it stands in the log. */
+    /** Returns its position in the journal. */
     long position();
 
-    /** Whose it is; null for none, or if nothing that is left tells. */
+    /** Returns the object that it concerns; null if there is none, or no remaining record names it. */
     @Nullable
     Identity object();
 
     /**
      * A journaled call that was logged as a command.
      *
-     * @param method its name in the log; null if nothing that is left tells
-     * @param arguments as the parts of something, until the next call is read; null if they cannot be read
-     * @param unreadable why not; empty if they can
-     * @param mark where the mark is which says that it did not happen; null if it did
+     * @param method its name in the journal; null if no remaining record declares it
+     * @param arguments the arguments as fields, valid until the next call is read; null if they cannot be read
+     * @param unreadable why the arguments cannot be read; otherwise empty
+     * @param mark the position of its abort record; null if it was not aborted
      */
     record Call(
             long position,
@@ -74,9 +74,9 @@ public sealed interface LogEvent {
             @Nullable State value) {}
 
     /**
-     * A mark which says that a call did not happen.
+     * A record that aborts an earlier call.
      *
-     * @param call where that is
+     * @param call the position of that call
      */
     record Abort(long position, @Nullable Identity object, long call) implements LogEvent {}
 
@@ -84,10 +84,10 @@ public sealed interface LogEvent {
     record Removal(long position, Identity object) implements LogEvent {}
 
     /**
-     * What became of an atomic unit.
+     * A step or the outcome of a transaction.
      *
-     * @param unit with its method and time, and the stores that take part
-     * @param objects those that it changed in this store, as far as anything that is left tells
+     * @param unit the record, with the method, the time and the participating stores
+     * @param objects the objects that it changed in this store, as far as the remaining records show
      */
     record Unit(long position, UnitRecord unit, List<Changed> objects) implements LogEvent {
         @Override
@@ -97,11 +97,11 @@ public sealed interface LogEvent {
     }
 
     /**
-     * A run of the program began, or ended in good order.
+     * The start or the clean shutdown of a run of the application.
      *
-     * @param failures how many runs had not ended so by then
-     * @param millis how long all runs took up to then
-     * @param afterFailure whether the run before has no end in the log
+     * @param failures the number of runs so far that ended without a clean shutdown
+     * @param millis the total duration of all runs so far
+     * @param afterFailure whether the previous run has no shutdown record
      */
     record Run(long position, boolean began, long failures, long millis, boolean afterFailure) implements LogEvent {
         @Override

@@ -25,7 +25,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the log of a store ({@code docs/format.md}), from its beginning, without the classes of what stands in it. For one thread. */
+/**
+ * Turns the journal of a store ({@code docs/format.md}) into events, from its beginning. Needs no application classes.
+ * Not thread-safe.
+ */
 public final class LogReader implements RecordReader {
     private final Holdings holdings;
     private final LogSelection selection;
@@ -35,7 +38,7 @@ public final class LogReader implements RecordReader {
     private final LogStates states;
     private boolean running;
 
-    /** What the last declaration of an object says, and the classes of arguments that are known. */
+    /** The methods in the last declaration of an object, and the known classes of its arguments. */
     private static final class Declared {
         List<DeclaredMethod> methods = List.of();
         final List<byte[]> undecoded = new ArrayList<>(1);
@@ -49,7 +52,7 @@ public final class LogReader implements RecordReader {
                 try {
                     tree.record(RecordSink.CLASSES, each);
                 } catch (StateReadException pruned) {
-                    // It follows a declaration that was pruned with the log; calls whose arguments need it say so.
+                    // The record continues a declaration that was pruned. Calls whose arguments need it report that.
                 }
             }
             undecoded.clear();

@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which records of a log are shown. Marks and runs have no time of their own; they are taken to be of the time of the call before. For one
- * pass over a log, from its beginning.
+ * Selects the journal records to show. Abort and run records have no time, so they get that of the preceding call. An
+ * instance serves one pass over a journal, from its beginning.
  */
 public final class LogSelection {
     private final Holdings holdings;
@@ -25,11 +25,11 @@ public final class LogSelection {
     private Instant time = Instant.MIN;
 
     /**
-     * Creates one.
+     * Creates a selection.
      *
-     * @param objects which objects
-     * @param from the first of the records; null for the first there is
-     * @param to the last of them
+     * @param objects selects the objects
+     * @param from the start of the range; null for the oldest record
+     * @param to the end of the range
      */
     public LogSelection(Holdings holdings, Predicate<Identity> objects, @Nullable PointInTime from, PointInTime to) {
         this.holdings = holdings;
@@ -38,7 +38,7 @@ public final class LogSelection {
         this.to = to;
     }
 
-    /** The same, with nothing before the last so many of what is shown. */
+    /** Returns this selection, restricted to the given number of last records. */
     public LogSelection last(int count, Consumer<RecordReader> records) {
         Queue<Long> last = new PriorityQueue<>();
         records.accept((position, type, data) -> {

@@ -18,17 +18,17 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * A point in the history of a store: a position in its log, or a time. A time is as long as it is exact: a date is the whole day, {@code 21:00}
- * the whole minute.
+ * A point in the history of a store: a journal position, or a time. A time spans its precision: a date is the whole
+ * day, and {@code 21:00} the whole minute.
  *
- * @param begin of the time; the latest there is for a position
- * @param end of the time, the last moment that belongs to it
- * @param position the last there can be for a time
- * @param text as people read it, with the zone
- * @param isLocal whether the user left it to this machine in which zone it is
+ * @param begin the first instant of the time; {@link Instant#MAX} for a position
+ * @param end the last instant of the time
+ * @param position the position; {@link Long#MAX_VALUE} for a time
+ * @param text the text for messages, with the zone
+ * @param isLocal whether the user gave no zone, so that the local one was assumed
  */
 public record PointInTime(Instant begin, Instant end, long position, String text, boolean isLocal) {
-    /** Later than all. */
+    /** Later than every record. */
     public static final PointInTime NEWEST =
             new PointInTime(Instant.MAX, Instant.MAX, Long.MAX_VALUE, "the end", false);
 
@@ -53,12 +53,14 @@ public record PointInTime(Instant begin, Instant end, long position, String text
         return !otherTime.isAfter(end) && otherPosition <= position;
     }
 
-    /** Whether something that was at a time and position is not before it; of a moment that is only one of these, by that one. */
+    /**
+     * Returns whether this point is not after an event. Compares the time or the position, whichever this point has.
+     */
     boolean isAtOrBefore(Instant otherTime, long otherPosition) {
         return isTime() ? !otherTime.isBefore(begin) : otherPosition >= position;
     }
 
-    /** Refuses a position that a store has not come to, such as a year for which a date was meant. */
+    /** Rejects a position beyond the end of the store, such as a year that was meant as a date. */
     void check(Store store) {
         long last =
                 store.snapshots().stream().mapToLong(Snapshot::position).max().orElse(0);
@@ -74,7 +76,10 @@ public record PointInTime(Instant begin, Instant end, long position, String text
         return text;
     }
 
-    /** Reads {@code 1204}, {@code 2026-11-21}, {@code 2026-11-21 21:00} and {@code 2026-11-21T21:00:00.000Z}; without an offset, a time is local. */
+    /**
+     * Reads {@code 1204}, {@code 2026-11-21}, {@code 2026-11-21 21:00} and {@code 2026-11-21T21:00:00.000Z}; without an
+     * offset, a time is local.
+     */
     public static final class Converter implements ITypeConverter<PointInTime> {
         private static final Pattern TIME = Pattern.compile("(\\d{4}-\\d{2}-\\d{2})"
                 + "(?:[T ](\\d{2}:\\d{2})(?:(:\\d{2})(?:[.,](\\d{1,9}))?)? ?(Z|[+-]\\d{2}(?::?\\d{2})?)?)?");

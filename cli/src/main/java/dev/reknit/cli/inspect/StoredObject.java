@@ -13,11 +13,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store holds of one object.
+ * The stored data of one object.
  *
  * @param key null if it has none
- * @param checkpoints from the oldest
- * @param logged what the journal has; null for nothing
+ * @param checkpoints oldest first
+ * @param logged its records in the journal; null for none
  * @param packed its entry in a pack; null for none
  */
 public record StoredObject(
@@ -30,7 +30,7 @@ public record StoredObject(
         return new Identity(name, key);
     }
 
-    /** A checkpoint by its number. */
+    /** Returns the checkpoint with a number. */
     public Checkpoint checkpoint(long number) {
         return checkpoints.stream()
                 .filter(each -> each.number() == number)
@@ -56,7 +56,7 @@ public record StoredObject(
         return tree;
     }
 
-    /** The full checkpoint that one builds on, those between, and itself. */
+    /** Returns the checkpoints that one consists of: its full base, the increments in between, and itself. */
     List<Checkpoint> chain(Checkpoint last) {
         List<Checkpoint> chain = new ArrayList<>(List.of(last));
         for (Checkpoint each = last; each.header().base() != 0; ) {

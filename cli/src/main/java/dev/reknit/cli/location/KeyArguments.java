@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What a command needs to read what is encrypted. */
+/** The options that supply encryption keys. */
 public class KeyArguments {
     @Option(
             names = "--key-file",
@@ -21,7 +21,7 @@ public class KeyArguments {
             description = "The environment variable that holds the keys of an encrypted store.")
     private @Nullable String keyVariable;
 
-    /** Null if none were given. */
+    /** Returns the keys, or null if none were given. */
     public final @Nullable KeyProvider keys() {
         if (keyFile != null) {
             return new GivenKeys(KeyRing.ofFile(keyFile));

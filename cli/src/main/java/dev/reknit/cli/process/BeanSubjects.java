@@ -9,13 +9,13 @@ import java.util.stream.Collectors;
 import javax.management.ObjectName;
 
 /**
- * What beans of one type stand for, as a reader knows it: the simple name of the class and the method, or the name that they
- * were given. Where two have the same, they are told apart by the package and the class loader.
+ * Gives JMX beans readable labels, called subjects: the simple class name and the method, or the configured name. Beans
+ * with equal labels are distinguished by package and class loader.
  */
 final class BeanSubjects {
     private BeanSubjects() {}
 
-    /** The beans by their subjects, sorted. */
+    /** Returns the beans by subject, sorted. */
     static Map<String, ObjectName> of(Collection<ObjectName> beans) {
         Map<String, Long> taken =
                 beans.stream().collect(Collectors.groupingBy(BeanSubjects::brief, HashMap::new, Collectors.counting()));

@@ -29,7 +29,7 @@ import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 import org.jspecify.annotations.Nullable;
 
-/** A running program, over its local JMX connector, which is started in it if need be. */
+/** A connection to a running application through its local JMX connector, which is started if necessary. */
 public final class LiveProcess implements AutoCloseable {
     private static final String COUNTING = "CountingSuccesses";
 
@@ -41,7 +41,7 @@ public final class LiveProcess implements AutoCloseable {
         this.connector = connector;
     }
 
-    /** Connects to a process of the same user on this machine; so what it sends is trusted. */
+    /** Connects to a process of the same user on this machine. Its data is therefore trusted. */
     @SuppressWarnings("BanJNDI")
     public static LiveProcess of(long pid) throws IOException {
         try {
@@ -59,9 +59,9 @@ public final class LiveProcess implements AutoCloseable {
     }
 
     /**
-     * The beans of a type, by what they stand for: the class and the method, or the name that they were given.
+     * Returns attributes of the beans of a type, by {@linkplain BeanSubjects subject}.
      *
-     * @param attributes which to read; what a bean of another release does not have is empty
+     * @param attributes the attributes to read; one that the bean of another release lacks is empty
      */
     public Map<String, List<String>> beans(String type, String... attributes) throws IOException {
         Map<String, List<String>> beans = new TreeMap<>();
@@ -77,7 +77,7 @@ public final class LiveProcess implements AutoCloseable {
         return beans;
     }
 
-    /** All that there is as JSON; empty if the program has an earlier release of Reknit. */
+    /** Returns the whole status as JSON; empty if the application has an earlier release of Reknit. */
     public String program() throws IOException {
         MBeanServerConnection connection = connector.getMBeanServerConnection();
         for (ObjectName each : named(connection, "dev.reknit:type=Runtime,*")) {
@@ -86,7 +86,10 @@ public final class LiveProcess implements AutoCloseable {
         return "";
     }
 
-    /** How often what the program has failed; empty if it has an earlier release of Reknit. */
+    /**
+     * Returns the failure statistics of methods and pool members; empty if the application has an earlier release of
+     * Reknit.
+     */
     public List<Lifetimes> lifetimes(@Nullable Long lastMinutes) throws IOException {
         MBeanServerConnection connection = connector.getMBeanServerConnection();
         List<Lifetimes> found = new ArrayList<>();
@@ -107,7 +110,7 @@ public final class LiveProcess implements AutoCloseable {
     /**
      * Calls an operation of a bean.
      *
-     * @param subject what it stands for, as {@link #beans} names it
+     * @param subject the bean's label, as {@link #beans} returns it
      */
     public void operate(String type, String subject, String operation) throws IOException {
         MBeanServerConnection connection = connector.getMBeanServerConnection();
@@ -125,9 +128,9 @@ public final class LiveProcess implements AutoCloseable {
     }
 
     /**
-     * Has calls that succeed at once counted, or no longer.
+     * Enables or disables the counting of calls that succeed at their first attempt.
      *
-     * @return whether that is a change
+     * @return whether the setting has changed
      */
     public boolean countSuccesses(boolean on) throws IOException {
         MBeanServerConnection connection = connector.getMBeanServerConnection();
@@ -144,7 +147,7 @@ public final class LiveProcess implements AutoCloseable {
         return false;
     }
 
-    /** The number of the latest event, followed by a line for each event after another one. */
+    /** Returns the number of the latest event, followed by one line for each event after the given number. */
     public List<String> eventsAfter(long number) throws IOException {
         MBeanServerConnection connection = connector.getMBeanServerConnection();
         for (ObjectName each : named(connection, "dev.reknit:type=Runtime,*")) {
@@ -184,7 +187,7 @@ public final class LiveProcess implements AutoCloseable {
                 .getSystemProperties();
     }
 
-    /** The stores of the program by name. */
+    /** Returns the application's stores by name, and throws if it has none. */
     public Map<String, StoreMXBean> stores() throws IOException {
         Map<String, StoreMXBean> stores = storesIfAny();
         if (stores.isEmpty()) {
@@ -205,7 +208,7 @@ public final class LiveProcess implements AutoCloseable {
         return stores;
     }
 
-    /** The beans of a type, by what they stand for. */
+    /** Returns proxies for the beans of a type, by subject. */
     public <T> Map<String, T> proxies(String type, Class<T> beanInterface) throws IOException {
         Map<String, T> beans = new TreeMap<>();
         MBeanServerConnection connection = connector.getMBeanServerConnection();

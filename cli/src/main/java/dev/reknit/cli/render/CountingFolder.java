@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
-/** A folder that tells how many bytes were read and written in it. */
+/** A folder that reports the number of bytes read from and written to it. */
 final class CountingFolder extends ForwardingFolder {
     private final LongConsumer bytes;
 

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the log says as maps for {@link Json}. */
+/** Converts journal events to maps for {@link Json}. */
 public final class LogJson {
     private LogJson() {}
 

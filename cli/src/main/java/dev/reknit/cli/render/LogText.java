@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** Prints what the log says, a line for each event: its position, time, object, and the call. */
+/** Prints one line for each journal event: its position, time, object and call. */
 public final class LogText {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
@@ -26,9 +26,9 @@ public final class LogText {
     private boolean printedAny;
 
     /**
-     * Creates one.
+     * Creates a printer.
      *
-     * @param last the last position of the log
+     * @param last the last position of the journal, which determines the column width
      */
     public LogText(PrintWriter out, long last) {
         this.out = out;

@@ -12,7 +12,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Says what a run is doing or why it has stopped, for the command line and the console. */
+/** Describes the activity of a run, or why it has stopped, for the command line and the console. */
 public final class RunTexts {
     private RunTexts() {}
 

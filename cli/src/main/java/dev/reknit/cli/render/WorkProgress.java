@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 import picocli.CommandLine;
 
 /**
- * Says how far long work has come: on a terminal a bar with the time that is left, {@code [#### ] 512 MiB of 1024 MiB,
- * 12 s left}; elsewhere a line each ten seconds. Safe for use by several threads.
+ * Displays the progress of long work. On a terminal it is a bar with the remaining time, such as {@code [####    ] 512
+ * MiB of 1024 MiB, 12 s left}; elsewhere, one line every ten seconds. Thread-safe.
  */
 public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseable {
     private static final int WIDTH = 30;
@@ -28,7 +28,7 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
     private int shown;
 
     /**
-     * Creates one.
+     * Creates a display.
      *
      * @param nanos a clock like {@link System#nanoTime}
      */
@@ -59,7 +59,7 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
         out.flush();
     }
 
-    /** Without an expectation that is more than what is done, nobody knows what is left. */
+    /** The remaining time is shown only if the expected total exceeds the finished bytes. */
     private static String text(BackupProgress progress, long elapsed) {
         String done = Texts.size(progress.bytes());
         if (progress.expected() <= progress.bytes() || progress.bytes() == 0) {
@@ -69,7 +69,7 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
         return done + " of " + Texts.size(progress.expected()) + ", " + time((long) left) + " left";
     }
 
-    /** {@code 0.4 s}, {@code 12 s} or {@code 3 min}. */
+    /** Formats a duration as {@code 0.4 s}, {@code 12 s} or {@code 3 min}. */
     public static String time(long nanos) {
         long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
         if (millis < 10_000) {
@@ -78,7 +78,7 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
         return millis < 120_000 ? millis / 1_000 + " s" : millis / 60_000 + " min";
     }
 
-    /** Wipes the bar away. */
+    /** Erases the bar. */
     @Override
     public synchronized void close() {
         if (shown > 0) {
@@ -88,7 +88,7 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
         }
     }
 
-    /** One on the error stream of a command; it says nothing beside JSON. */
+    /** Returns a display on a command's stderr, which is silent with JSON output. */
     public static WorkProgress of(CommandLine command, boolean json) {
         return new WorkProgress(
                 json ? new PrintWriter(Writer.nullWriter()) : command.getErr(),
@@ -96,7 +96,10 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
                 System::nanoTime);
     }
 
-    /** A folder whose bytes are the work, of which there will be about so many. Others may read ahead in it. */
+    /**
+     * Wraps a folder so that its transferred bytes count as progress towards an estimated total. Other threads may read
+     * ahead in it.
+     */
     public Folder of(Folder folder, long expected) {
         AtomicLong done = new AtomicLong();
         return new CountingFolder(

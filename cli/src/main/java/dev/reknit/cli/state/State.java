@@ -17,7 +17,9 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The state of one object at one position, or the arguments of one call, read without their classes. For one thread. */
+/**
+ * The state of one object at one position, or the arguments of one call, read without their classes. Not thread-safe.
+ */
 public final class State {
     private static final Set<String> PRIMITIVES =
             Set.of("boolean[]", "byte[]", "short[]", "char[]", "int[]", "long[]", "float[]", "double[]");
@@ -25,12 +27,12 @@ public final class State {
     private final LongFunction<StateNode> objects;
     private final StateNode root;
 
-    /** Creates the part of a tree that something in it refers to. */
+    /** Creates the state that is reachable from a node of a tree. */
     public State(StateTree tree, StateNode root) {
         this(tree::node, root);
     }
 
-    /** Creates one that finds the objects by their numbers. */
+    /** Creates a state that resolves object numbers with a function. */
     public State(LongFunction<StateNode> objects, StateNode root) {
         this.objects = objects;
         this.root = root;
@@ -40,12 +42,12 @@ public final class State {
         return root;
     }
 
-    /** What a reference refers to; all others are themselves. */
+    /** Resolves a reference. Returns any other node unchanged. */
     public StateNode resolved(StateNode node) {
         return node instanceof StateNode.Reference reference ? objects.apply(reference.number()) : node;
     }
 
-    /** How often each object is referred to, by its number; the root once by the store. */
+    /** Counts the references to each object, by its number. The root has one additional reference, from the store. */
     Map<Long, Integer> references() {
         Map<Long, Integer> counts = new HashMap<>(Map.of(number(root), 1));
         count(root, counts);
@@ -81,7 +83,7 @@ public final class State {
         return inner;
     }
 
-    /** The number of an object that has one; else 0. */
+    /** Returns the number of an object, or 0 for an inline value. */
     public static long number(StateNode node) {
         if (node instanceof StateNode.Fields object) {
             return object.number();
@@ -92,7 +94,10 @@ public final class State {
         return node instanceof StateNode.Entries map ? map.number() : 0;
     }
 
-    /** The parts of something by their labels: fields, then elements or entries. A label is what comes behind a path. */
+    /**
+     * Returns the children of a node by label: its fields, then its elements or entries. A label is appended to the
+     * parent's path.
+     */
     public Map<String, StateNode> parts(StateNode node) {
         Map<String, StateNode> parts = new LinkedHashMap<>();
         if (node instanceof StateNode.Fields object) {
@@ -108,7 +113,7 @@ public final class State {
         return parts;
     }
 
-    /** Sets have no positions; what is in them is known by what it is. */
+    /** Adds the elements. Those of a set are labelled by their value, since they have no index. */
     private void elements(StateNode.Elements list, Map<String, StateNode> parts) {
         boolean isSet = StateChanges.isSet(list.type());
         Map<String, Integer> uses = new HashMap<>();
@@ -125,7 +130,10 @@ public final class State {
         }
     }
 
-    /** By their keys, so that what is equal is shown equally; in the map's own order if it has one. */
+    /**
+     * Returns the entries in the map's own order if it has one, and otherwise sorted by key, so that equal maps look
+     * equal.
+     */
     private Stream<Map.Entry<StateNode, StateNode>> sorted(StateNode.Entries map) {
         Stream<Map.Entry<StateNode, StateNode>> entries = map.entries().entrySet().stream();
         boolean ordered =
@@ -148,7 +156,7 @@ public final class State {
         return "[" + brief(resolved(key)) + "]";
     }
 
-    /** In one line: a value as it is, anything else by its type and the values in it. */
+    /** Formats a node on one line: a value as it is, anything else as its type and the values in it. */
     public String brief(StateNode node) {
         if (node instanceof StateNode.Value plain) {
             boolean quoted = plain.value() instanceof String && plain.type().equals("String");
@@ -172,7 +180,7 @@ public final class State {
         return type.startsWith("java.util.") ? type.substring(type.lastIndexOf('.') + 1) : type;
     }
 
-    /** How many elements or entries something has, as a suffix; nothing for others. */
+    /** Returns the number of elements or entries, as a suffix; empty for other nodes. */
     static String size(StateNode node) {
         if (node instanceof StateNode.Elements list) {
             return " (" + list.elements().size() + ")";
@@ -180,7 +188,7 @@ public final class State {
         return node instanceof StateNode.Entries map ? " (" + map.entries().size() + ")" : "";
     }
 
-    /** The type and size of something that is no value: {@code HashMap (3)}, {@code byte[1000]}. */
+    /** Returns the type and size of an object, such as {@code HashMap (3)} or {@code byte[1000]}. */
     public static String described(StateNode node) {
         String type = type(node);
         return node instanceof StateNode.Elements array && type.endsWith("[]")
@@ -188,12 +196,12 @@ public final class State {
                 : type + size(node);
     }
 
-    /** Whether it is an array of numbers, letters or truth values. */
+    /** Returns whether a node is an array of primitives. */
     public static boolean isOfPrimitives(StateNode node) {
         return node instanceof StateNode.Elements array && PRIMITIVES.contains(array.type());
     }
 
-    /** An array of primitives in one line, without what is behind the first ones. */
+    /** Formats the first elements of a primitive array on one line. */
     public String brief(StateNode.Elements array, int most) {
         String elements = array.elements().stream().limit(most).map(this::brief).collect(Collectors.joining(", "));
         int more = array.elements().size() - most;

@@ -6,7 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** A state as values by their paths, such as {@code .orders[7].price}; what is referred to again is told by its first path. */
+/**
+ * Flattens a state into values by path, such as {@code .orders[7].price}. A repeated reference is shown as the object's
+ * first path.
+ */
 public final class StatePaths {
     private final State state;
     private final int depth;
@@ -14,13 +17,14 @@ public final class StatePaths {
     private final Map<Long, String> paths = new HashMap<>();
 
     /**
-     * What stands at a path.
+     * The value at a path.
      *
-     * @param text in words
-     * @param inner what is not told by paths of its own, because it is too deep or an array of numbers: each part by its path
+     * @param text its description
+     * @param inner the children by path, if they get no entries of their own because they are too deep or in a
+     *     primitive array
      */
     public record Shown(String text, Map<String, String> inner) {
-        /** How many parts are not the same. */
+        /** Returns the number of children that differ. */
         public long differences(Shown other) {
             long more = other.inner.keySet().stream()
                     .filter(each -> !inner.containsKey(each))
@@ -38,9 +42,9 @@ public final class StatePaths {
     }
 
     /**
-     * The values of a state.
+     * Returns the values of a state by path.
      *
-     * @param depth how many levels have paths of their own
+     * @param depth the number of levels that get their own entries
      */
     public static Map<String, Shown> of(State state, int depth) {
         StatePaths paths = new StatePaths(state, depth);
@@ -75,7 +79,7 @@ public final class StatePaths {
         parts.forEach((label, part) -> add(path + label, part, level + 1, to));
     }
 
-    /** A path without the dot that it begins with. */
+    /** Returns a path without its leading dot. */
     public static String name(String path) {
         return path.startsWith(".") ? path.substring(1) : path;
     }

@@ -7,11 +7,11 @@ import java.util.Iterator;
 import java.util.Map;
 
 /**
- * Prints a state as a tree of lines. What is referred to more than once is shown once, with a mark that the other
- * places name.
+ * Prints a state as a tree. An object with several references is printed once, with a label that the other references
+ * cite.
  */
 public final class StateText {
-    /** Of an array, in one line; all of them are in JSON. */
+    /** The number of elements of a primitive array that are printed; JSON output has all. */
     private static final int MAX_PRIMITIVES = 32;
 
     private final State state;
@@ -21,9 +21,9 @@ public final class StateText {
     private final Map<Long, Integer> marks = new HashMap<>();
 
     /**
-     * Creates one.
+     * Creates a printer.
      *
-     * @param depth how many levels are shown
+     * @param depth the number of levels to print
      */
     public StateText(State state, PrintWriter out, int depth) {
         this.state = state;

@@ -4,13 +4,13 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows of aligned columns under a header, two blanks between them. */
+/** A text table with a header. Its columns are aligned, and separated by two spaces. */
 public final class Table {
     private final List<List<String>> rows = new ArrayList<>();
     private final List<Boolean> numeric = new ArrayList<>();
     private final List<Integer> widths = new ArrayList<>();
 
-    /** Creates one with a header; the columns whose names begin with {@code >} are of numbers, and aligned to the right. */
+    /** Creates a table. A column whose name begins with {@code >} is numeric, and is right-aligned. */
     public Table(String... columns) {
         List<String> header = new ArrayList<>();
         for (String each : columns) {

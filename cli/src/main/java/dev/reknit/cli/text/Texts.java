@@ -6,7 +6,7 @@ import java.lang.Character.UnicodeScript;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Texts as they are shown to people, who may have them from anybody: nothing in them moves the cursor. */
+/** Formats text for a terminal. The text may be untrusted, so control characters are escaped. */
 public final class Texts {
     private static final Set<UnicodeScript> WIDE =
             EnumSet.of(UnicodeScript.HAN, UnicodeScript.HANGUL, UnicodeScript.HIRAGANA, UnicodeScript.KATAKANA);
@@ -15,18 +15,18 @@ public final class Texts {
 
     private Texts() {}
 
-    /** In quotes, as JSON has it. */
+    /** Returns text as a quoted JSON string. */
     public static String quoted(String text) {
         return Json.of(text);
     }
 
-    /** {@code OrderBook "main"}. */
+    /** Returns the label of an object, such as {@code OrderBook "main"}. */
     public static String object(Identity identity) {
         String key = identity.key();
         return plain(identity.name()) + (key == null ? "" : " " + quoted(key));
     }
 
-    /** Without control characters, which are shown by their numbers. */
+    /** Replaces control characters with Unicode escapes. */
     public static String plain(String text) {
         if (text.chars().noneMatch(Character::isISOControl)) {
             return text;
@@ -42,12 +42,12 @@ public final class Texts {
         return plain.toString();
     }
 
-    /** As an argument of a command in a shell. */
+    /** Quotes text as a shell argument, if necessary. */
     public static String argument(String text) {
         return text.matches("[\\w./:@%+=,-]+") ? text : "'" + plain(text).replace("'", "'\\''") + "'";
     }
 
-    /** The beginning of a text that has no more than so many columns, with a mark if that is not all. */
+    /** Truncates text to a number of terminal columns, and appends an ellipsis if it was longer. */
     public static String cut(String text, int columns) {
         if (columns(text) <= columns) {
             return text;
@@ -59,7 +59,7 @@ public final class Texts {
         return cut.append('…').toString();
     }
 
-    /** How many columns a text takes on a terminal. */
+    /** Returns the width of text in terminal columns. */
     public static int columns(String text) {
         return text.codePoints().map(Texts::columns).sum();
     }

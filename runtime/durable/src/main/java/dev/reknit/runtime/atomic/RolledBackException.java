@@ -4,7 +4,7 @@ package dev.reknit.runtime.atomic;
 public final class RolledBackException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** Creates one without a stack trace: nothing went wrong. */
+    /** Creates the exception without a stack trace, since it reports no fault. */
     public RolledBackException() {
         super("the transaction was rolled back", null, false, false);
     }

@@ -1,6 +1,6 @@
 /**
- * Two-phase commit: what {@link dev.reknit.Atomic} means for the stores of durable objects, and for whatever else can prepare. Start reading at
- * {@link dev.reknit.runtime.atomic.AtomicUnit}.
+ * Two-phase commit for {@link dev.reknit.Atomic} calls, across the stores of durable objects and other resources that
+ * can prepare. Start reading at {@link dev.reknit.runtime.atomic.AtomicUnit}.
  */
 @NullMarked
 package dev.reknit.runtime.atomic;

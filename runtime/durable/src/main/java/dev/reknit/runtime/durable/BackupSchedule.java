@@ -33,8 +33,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backs up a store as {@code reknit.store.<name>.backup.…} says ({@code docs/backup.md}). Between two backups, the log is kept that the next one has not got
- * yet: so together they have all of it, and the store can be restored to any moment. Safe for use by several threads.
+ * Backs up a store on the schedule in {@code reknit.store.<name>.backup.…} ({@code docs/backup.md}). The journal since
+ * the last backup is retained until the next one has it. Together the backups therefore contain the whole journal, and
+ * the store can be restored to any moment. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -49,17 +50,19 @@ public final class BackupSchedule {
     private static final Set<String> WORDS = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, AT_END, MAX_RATE);
     private static final int MIB_PER_SECOND = 6;
 
-    /** After a failure, and before the first look at what there is, which costs no start-up so. */
+    /**
+     * The delay after a failure, and before the first check for a due backup, which keeps that check out of start-up.
+     */
     private static final Duration SOON = Duration.ofSeconds(10);
 
-    /** Stores that have one target take turns. */
+    /** One lock for each target, so that the stores that share it take turns. */
     private static final Map<String, Object> TURNS = new ConcurrentHashMap<>();
 
     private final String name;
     private final Environment environment;
     private final Supplier<Store> source;
 
-    /** Whether the source makes a new store each time, which is to be closed. */
+    /** Whether the source creates a new store each time, which must be closed. */
     private final boolean copies;
 
     private final BackupTarget target;
@@ -73,12 +76,12 @@ public final class BackupSchedule {
     private volatile Instant newest;
     private volatile String lastFailure = "";
 
-    /** Where the log ended when the store was opened, until the backups have been looked at; then -1. */
+    /** The end of the journal when the store was opened; -1 once the existing backups have been checked. */
     private volatile long openedAt;
 
     private final Instant opened;
 
-    /** Whether the program ends, and waits for the backup. */
+    /** Whether the application is shutting down, and waits for the backup. */
     private volatile boolean hurries;
 
     private volatile boolean closed;
@@ -133,10 +136,11 @@ public final class BackupSchedule {
     }
 
     /**
-     * Takes up the schedule of a store that has no log of its own to be backed up, such as a replicated one.
+     * Starts the schedule of a store that has no journal of its own to back up, such as a replicated one.
      *
-     * @param copy writes all objects into a new store, always in the same place; that is closed after the backup
-     * @return null if nothing is configured
+     * @param copy writes all objects into a new store, always at the same location; that store is closed after the
+     *     backup
+     * @return null if no backups are configured
      * @throws IllegalArgumentException if a setting is not allowed
      */
     public static @Nullable BackupSchedule ofCopies(
@@ -144,7 +148,7 @@ public final class BackupSchedule {
         return of(name, environment, loader, copy, true);
     }
 
-    /** The same for an ordinary store. */
+    /** Starts the schedule of an ordinary store. Returns null if no backups are configured. */
     public static @Nullable BackupSchedule of(String name, DurableStore store, @Nullable ClassLoader loader) {
         return of(name, store.environment(), loader, store::store, false);
     }
@@ -206,7 +210,7 @@ public final class BackupSchedule {
     /**
      * Makes a backup now.
      *
-     * @throws dev.reknit.runtime.store.StoreException if it cannot be done; earlier ones are whole
+     * @throws dev.reknit.runtime.store.StoreException if it fails; earlier backups stay intact
      */
     public Backup backUp() {
         return backUp(BackupOptions.DEFAULTS);
@@ -216,7 +220,7 @@ public final class BackupSchedule {
         return backUp(options, Duration.ZERO);
     }
 
-    /** Gives the newest backup if it is younger than a period, and makes one otherwise. */
+    /** Returns the newest backup if it is younger than a period, and otherwise makes a new one. */
     private Backup backUp(BackupOptions options, Duration period) {
         synchronized (turn) {
             try (Store copy = copies ? source.get() : null) {
@@ -271,7 +275,10 @@ public final class BackupSchedule {
         }
     }
 
-    /** If the store was lost or restored, the last backup may be all that is left of what it was. */
+    /**
+     * Protects the last backup from retention if the store was lost or restored, since it may be the only copy of the
+     * former state.
+     */
     private void spareFormerStore(BackupRepository backups, Store store, List<Backup> own) {
         List<String> hosts = List.of("", SharedFiles.thisHost());
         List<Backup> all = !own.isEmpty()
@@ -308,7 +315,10 @@ public final class BackupSchedule {
         return made;
     }
 
-    /** Holds back only while calls are written, and for half a period at most: a backup must not fall behind the log. */
+    /**
+     * Limits the rate only while calls are being written, and for at most half a period: backups must not fall behind
+     * the journal.
+     */
     private Throttle throttle(Store store) {
         AtomicLong seen = new AtomicLong(store.durable());
         AtomicReference<Instant> busy = new AtomicReference<>(Instant.EPOCH);
@@ -357,10 +367,10 @@ public final class BackupSchedule {
         environment.publish(StoreCode.BACKUP_FAILED.at(copies ? name : source.get(), name, target, failure));
     }
 
-    /** The program ends, and its last checkpoints are written. */
+    /** Called at shutdown, after the last checkpoints are written. */
     public void end() {
         hurries = true;
-        // A program that never runs long enough for its schedule makes what is due now.
+        // An application that never runs long enough for its schedule makes the overdue backup now.
         Duration period = atEnd ? Duration.ZERO : openedAt >= 0 ? every : null;
         if (period != null && !closed) {
             try {
@@ -371,7 +381,7 @@ public final class BackupSchedule {
         }
     }
 
-    /** The store is about to be closed. Waits for a backup that is under way. */
+    /** Called before the store is closed. Waits for a running backup. */
     public void close() {
         end();
         synchronized (turn) {

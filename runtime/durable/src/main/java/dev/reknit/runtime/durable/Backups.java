@@ -17,7 +17,7 @@ public final class Backups {
 
     private Backups() {}
 
-    /** Those of an environment, by the names of their stores. */
+    /** Returns the schedules of an environment, by store name. */
     static Map<String, BackupSchedule> schedules(Environment environment) {
         return environment.part(Backups.class, any -> new Backups()).schedules;
     }
@@ -28,8 +28,8 @@ public final class Backups {
     }
 
     /**
-     * Backs up everything acknowledged so far to {@code reknit.store.<name>.backup.to}, and verifies the backup. Calls on
-     * the store continue meanwhile.
+     * Backs up everything acknowledged so far to {@code reknit.store.<name>.backup.to}, and verifies the backup. Calls
+     * on the store continue meanwhile.
      *
      * @throws IllegalStateException if no object of the store has been constructed, or the property is not set
      * @throws dev.reknit.runtime.store.StoreException if it fails or the store is damaged; earlier backups stay intact

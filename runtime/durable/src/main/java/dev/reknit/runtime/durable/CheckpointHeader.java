@@ -7,14 +7,14 @@ import java.util.Arrays;
 /**
  * The first record of a checkpoint.
  *
- * @param identity of the object
- * @param number of the object in the log; 0 if it is not declared there
- * @param hash of what its journaled calls had done
- * @param root the number of the object in the records behind
+ * @param identity the identity of the object
+ * @param number the object's number in the journal; 0 if it is not declared there
+ * @param hash the running hash of its journaled commands
+ * @param root the object's number in the records that follow
  * @param base the number of the snapshot that it builds on; 0 for a full checkpoint
- * @param clean whether it was written when the program ended in good order
- * @param failures how many runs of the program had not ended so, as the store knows
- * @param runMillis how long all of them took together
+ * @param clean whether it was written during a clean shutdown
+ * @param failures the number of runs of the application that ended without a clean shutdown
+ * @param runMillis the total duration of all runs
  * @hidden Internal; not part of the API.
  */
 public record CheckpointHeader(
@@ -24,12 +24,12 @@ public record CheckpointHeader(
 
     private static final int CLEAN = 2;
 
-    /** Whether it builds on no other. */
+    /** Returns whether the checkpoint is full, and so builds on no other. */
     public boolean isFull() {
         return base == 0;
     }
 
-    /** That of a checkpoint that says the same and builds on nothing. */
+    /** Returns the header of an equivalent full checkpoint. */
     public CheckpointHeader asFull() {
         return new CheckpointHeader(identity, number, hash, root, 0, clean, failures, runMillis);
     }
@@ -45,7 +45,7 @@ public record CheckpointHeader(
         to.putLong(runMillis);
     }
 
-    /** The data of the record. */
+    /** Returns the data of the record. */
     public byte[] bytes() {
         for (int size = 1 << 8; ; size *= 2) {
             try {
@@ -53,12 +53,12 @@ public record CheckpointHeader(
                 write(to);
                 return Arrays.copyOf(to.array(), to.position());
             } catch (BufferOverflowException larger) {
-                // Its name or key is long.
+                // The name or key is long; retry with a larger buffer.
             }
         }
     }
 
-    /** Reads one, from the data of the record. */
+    /** Reads a header from the data of its record. */
     public static CheckpointHeader read(ByteBuffer from) {
         int flags = from.get();
         return new CheckpointHeader(

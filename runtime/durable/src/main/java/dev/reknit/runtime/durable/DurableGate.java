@@ -16,15 +16,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The constant of a class that is {@link dev.reknit.Checkpointed} as a whole: where its objects become durable. The way
- * from there: {@link Durables} finds the store and sees that no other object is known by the same name and key;
- * {@link DurableObject} is what is known of the object from then on; {@link Recovery} gives it its state;
- * {@link Checkpointer} writes it. Safe for use by several threads.
+ * The entry point of a durable class, which is one that has {@link dev.reknit.Checkpointed} on the class. Woven code
+ * keeps it in a constant, and calls it at the end of each constructor. Thread-safe.
+ *
+ * <p>From here, {@link Durables} finds the store and ensures that no other live object has the same name and key.
+ * {@link DurableObject} holds the object's runtime state, {@link Recovery} restores its data, and {@link Checkpointer}
+ * writes its checkpoints.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class DurableGate {
-    /** By class, from its initializer on. */
+    /** The gate of each class, set by its static initializer. */
     private static final ClassValue<AtomicReference<@Nullable DurableGate>> GATES = new ClassValue<>() {
         @Override
         protected AtomicReference<@Nullable DurableGate> computeValue(Class<?> type) {
@@ -50,11 +52,10 @@ public final class DurableGate {
     }
 
     /**
-     * Creates it. Called by the initializer of a woven class, so it does next to nothing.
+     * Creates the gate. The static initializer of a woven class calls this, so it does almost no work.
      *
-     * @param lookup the class and its rights
-     * @param classes the names of the classes that its state may have objects of, as the weaver saw it; separated by
-     *     commas
+     * @param lookup a lookup with full access to the class
+     * @param classes the comma-separated names of the classes that the weaver found in the state
      */
     public static DurableGate of(MethodHandles.Lookup lookup, String classes) {
         DurableGate gate = new DurableGate(lookup, classes);
@@ -63,15 +64,15 @@ public final class DurableGate {
     }
 
     /**
-     * What a durable class is, also before the first object of it is constructed.
+     * Returns the description of a durable class, even if no instance has been constructed yet.
      *
-     * @throws IllegalArgumentException if it is not durable
+     * @throws IllegalArgumentException if the class is not durable
      */
     static DurableClass type(Class<?> type) {
         try {
             Class<?> unused = Class.forName(type.getName(), true, type.getClassLoader());
         } catch (ClassNotFoundException hidden) {
-            // It was initialized when it was made.
+            // A hidden class was initialized when it was defined.
         }
         DurableGate gate = GATES.get(type).get();
         if (gate == null) {
@@ -82,9 +83,9 @@ public final class DurableGate {
     }
 
     /**
-     * Throws, in place of a method that would change what cannot be saved. Called by woven code.
+     * Rejects a method that would change state which cannot be saved. Called by woven code.
      *
-     * @param why ends with the cure
+     * @param why the reason, followed by the remedy
      * @throws IllegalStateException always
      */
     public static void refuse(String why) {
@@ -92,9 +93,11 @@ public final class DurableGate {
     }
 
     /**
-     * An object was constructed. Called at the end of each constructor that calls none of the same class; does nothing
-     * for an object of a subclass that has a gate of its own. One of a subclass that a container made is durable as one
-     * of this class is, if that is possible. If a subclass's objects cannot be, that is told.
+     * Makes a newly constructed object durable. Called at the end of each constructor that does not call
+     * {@code this(…)}.
+     *
+     * <p>Does nothing for an instance of a subclass that has its own gate. An instance of a container's generated
+     * subclass becomes durable as this class, if possible. Subclasses whose instances cannot be durable are reported.
      *
      * @throws IllegalStateException if an object with the same name and key is alive, or the annotations are not
      *     allowed
@@ -116,8 +119,8 @@ public final class DurableGate {
     }
 
     /**
-     * What the subclass has could not be saved, so nobody is to take for safe what is changed. It may be a stand-in of
-     * which no method is called.
+     * The subclass's fields cannot be saved, so changes must be rejected. Construction succeeds, since the object may
+     * be a proxy whose own state is never used.
      */
     private void refuseChanges(Object self) {
         String why = "extends " + lookup.lookupClass().getName()

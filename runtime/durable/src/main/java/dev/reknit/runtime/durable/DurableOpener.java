@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.runtime.PackageOpener;
 
 /**
- * Passes on what is open to the module {@code dev.reknit.durable}.
+ * Opens to other Reknit modules the packages that an application has opened to {@code dev.reknit.durable}.
  *
  * @hidden Internal; not part of the API.
  */

@@ -20,8 +20,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The constant of a durable class with methods that only read, such as getters. They have no scope and take no lock, unless the configuration puts the object on several
- * machines: then they ask the others first, as all methods of a {@link dev.reknit.Replicated} class do. Woven code is, in the language it was written in,
+ * The entry point for the read-only methods of a durable class, such as getters. They have no scope and take no lock,
+ * unless the configuration replicates the object. They then first synchronize with the other members, as all methods of
+ * a {@link dev.reknit.Replicated} class do. The woven code corresponds to:
  *
  * <pre>{@code
  * long balance() {
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class ReadGate {
-    /** By class, from its initializer on. */
+    /** The gate of each class, set by its static initializer. */
     private static final ClassValue<AtomicReference<@Nullable ReadGate>> GATES = new ClassValue<>() {
         @Override
         protected AtomicReference<@Nullable ReadGate> computeValue(Class<?> type) {
@@ -48,7 +49,7 @@ public final class ReadGate {
         }
     };
 
-    /** The object that a thread has asked for, and reads. A scope is not always one with the lock. */
+    /** The object that this thread is reading after it has synchronized. A read scope does not always hold the lock. */
     private static final ThreadLocal<@Nullable Object> READ = new ThreadLocal<>();
 
     /** These read the local state, since collections and loggers call them. */
@@ -57,7 +58,10 @@ public final class ReadGate {
     private final MethodHandles.Lookup lookup;
     private final Map<String, Reader> readers = new ConcurrentHashMap<>();
 
-    /** Whether any object of the class is replicated or movable. Not volatile: its constructor sets it, and so whoever has the object sees it. */
+    /**
+     * Whether any object of the class is replicated or movable. Not volatile: the object's constructor sets it, so
+     * every thread that has the object sees it.
+     */
     private boolean replicated;
 
     /** {@code body} takes the object and an array of arguments. */
@@ -68,9 +72,9 @@ public final class ReadGate {
     }
 
     /**
-     * Creates it. Called by the initializer of a woven class, so it does next to nothing.
+     * Creates the gate. The static initializer of a woven class calls this, so it does almost no work.
      *
-     * @param name of the class, which all constants are given
+     * @param name the name of the class, which woven code passes to every gate
      */
     public static ReadGate of(MethodHandles.Lookup lookup, String name) {
         ReadGate gate = new ReadGate(lookup);
@@ -79,7 +83,8 @@ public final class ReadGate {
     }
 
     /**
-     * Has the methods that a class declares look whether their object is replicated; false if it has no gate.
+     * Makes the read-only methods that a class declares check whether their object is replicated. Returns false if the
+     * class has no gate.
      *
      * @hidden Internal; not part of the API.
      */
@@ -114,7 +119,10 @@ public final class ReadGate {
         return null;
     }
 
-    /** Whether a method has to leave its call to {@link #read}. Tells of one that reads {@linkplain EarlyReads early}. */
+    /**
+     * Returns whether a method must delegate its call to {@link #read}. Also reports {@linkplain EarlyReads early
+     * reads}.
+     */
     public boolean hasToAsk(Object self) {
         EarlyReads.reading(self, ReadGate.class);
         return replicated && isCalledFromOutside(self);
@@ -134,11 +142,12 @@ public final class ReadGate {
     }
 
     /**
-     * Calls a method when the object has all calls that have returned anywhere, and while no other is made.
+     * Calls a method once the object includes every call that has returned in any process, and excludes other calls
+     * meanwhile.
      *
-     * @param method the name and descriptor of the one that has the code
-     * @throws dev.reknit.NoQuorumException if the others cannot be asked
-     * @throws Throwable what it throws
+     * @param method the name and descriptor of the method that has the body
+     * @throws dev.reknit.NoQuorumException if the other members cannot be reached
+     * @throws Throwable the method's exception
      */
     public @Nullable Object read(Object self, String method, @Nullable Object[] arguments) throws Throwable {
         Reader reader = readers.get(method);

@@ -20,8 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The constant of a class that is {@link Redundant} as a whole. The front and the replicas are objects of that class; only the front
- * has something in the field {@code reknit$replicas}. Woven code is, in the language it was written in,
+ * The entry point of a class that has {@link Redundant} on the class. The proxy (the <i>front</i>) and its replicas are
+ * all instances of that class; only the proxy has a value in the field {@code reknit$replicas}. The woven code
+ * corresponds to:
  *
  * <pre>{@code
  * Ledger(String name) {
@@ -41,12 +42,12 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Go on reading at {@link ReplicaSet}. Safe for use by several threads.
+ * <p>Continue at {@link ReplicaSet}. Safe for use by several threads.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class ReplicaGate {
-    /** The number of the replica that a thread constructs. */
+    /** The number of the replica that this thread is constructing. */
     private static final ThreadLocal<@Nullable Integer> CONSTRUCTED = new ThreadLocal<>();
 
     /** Set from just before the call of a replica's constructor to its first instruction. */
@@ -63,36 +64,40 @@ public final class ReplicaGate {
     }
 
     /**
-     * Creates it. Called by the initializer of a woven class, so it does next to nothing.
+     * Creates the gate. The static initializer of a woven class calls this, so it does almost no work.
      *
-     * @param name of the class, for messages
+     * @param name the name of the class, for messages
      */
     public static ReplicaGate of(MethodHandles.Lookup lookup, String name) {
         return new ReplicaGate(lookup, name);
     }
 
-    /** Whether the constructor that begins was called by the program. */
+    /**
+     * Returns whether the application called the current constructor, so that the new object is the proxy (front) and
+     * not a replica.
+     */
     public boolean isFront() {
         boolean is = REPLICA_IS_NEXT.get() == null;
         REPLICA_IS_NEXT.remove();
         return is;
     }
 
-    /** The next constructor that this thread calls is that of a replica. */
+    /** Declares that the next constructor on this thread creates a replica. */
     public void replicaIsNext() {
         REPLICA_IS_NEXT.set(true);
     }
 
-    /** The number of the replica that this thread constructs; null if it constructs none. */
+    /** Returns the number of the replica that this thread is constructing, or null. */
     static @Nullable Integer constructed() {
         return CONSTRUCTED.get();
     }
 
     /**
-     * Constructs the replicas of a front, and gives them the saved state.
+     * Constructs the replicas behind a proxy, and restores their saved state.
      *
-     * @return what the front passes to {@link #call}; null if it is a container's proxy for another front
-     * @throws Throwable what a constructor throws, or {@link DurableGate#constructed} would
+     * @return the handle that the proxy passes to {@link #call}; null if the object is a container's proxy for another
+     *     one
+     * @throws Throwable the exception of a constructor, or of {@link DurableGate#constructed}
      */
     public @Nullable Object construct(Object front, String descriptor, @Nullable Object[] arguments) throws Throwable {
         Class<?> type = lookup.lookupClass();
@@ -141,11 +146,11 @@ public final class ReplicaGate {
     }
 
     /**
-     * Has replicas make a call of the front.
+     * Executes a call of the proxy on its replicas.
      *
-     * @param method its name and descriptor
-     * @param body the name of the method that has its code
-     * @throws Throwable what the call throws
+     * @param method the method's name and descriptor
+     * @param body the name of the method that has its body
+     * @throws Throwable the exception of the call
      */
     public @Nullable Object call(Object replicas, String method, String body, @Nullable Object[] arguments)
             throws Throwable {

@@ -13,8 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backups of stores of durable objects, and the way back to any moment: the checkpoints of the backup before it, and the log up to it. Nothing of the
- * application runs for that. {@link StoreRestore} can also replace a store, or one object of it.
+ * Backs up stores of durable objects, and restores them to any moment: the checkpoints of the last earlier backup, plus
+ * the journal up to that moment. No application code runs. {@link StoreRestore} can also replace a store, or one object
+ * of it.
  *
  * @hidden Internal; not part of the API.
  */
@@ -22,9 +23,9 @@ public final class StoreBackups {
     private StoreBackups() {}
 
     /**
-     * Backs up a store that is open. Calls go on meanwhile.
+     * Backs up an open store. Calls continue meanwhile.
      *
-     * @throws StoreException if it cannot be done; earlier backups are whole
+     * @throws StoreException if it fails; earlier backups stay intact
      */
     public static Backup backUp(BackupRepository backups, Store store, BackupOptions options) {
         return backups.backUpStore(files(store), options);
@@ -39,13 +40,14 @@ public final class StoreBackups {
     }
 
     /**
-     * A moment of a store.
+     * A moment in the history of a store, given as a time or a position.
      *
-     * @param time all calls that had returned by then belong to it, and none that was made later; the latest there is for a position
-     * @param position of the log, the last that belongs to it; the last there can be for a time
+     * @param time includes all calls that had returned by then, and none that began later; {@link Instant#MAX} for a
+     *     position
+     * @param position the last included journal position; {@link Long#MAX_VALUE} for a time
      */
     public record Moment(Instant time, long position) {
-        /** That of a backup. */
+        /** Returns the moment at which a backup ended. */
         public static Moment of(Backup backup) {
             return new Moment(backup.ended(), backup.position());
         }
@@ -64,31 +66,31 @@ public final class StoreBackups {
     }
 
     /**
-     * Puts a store back as a backup has it.
+     * Restores a store as a backup has it.
      *
-     * @param target an empty folder; what was not finished is damaged for everybody who looks at it
-     * @return the last position of its log
-     * @throws StoreException if something cannot be read or written
+     * @param target an empty folder; an unfinished restore leaves it marked as damaged
+     * @return the last position of the restored journal
+     * @throws StoreException if data cannot be read or written
      */
     public static long restore(BackupRepository backups, Backup backup, Folder target) {
         return new StoreRestore(backups, backup.source(), null).all(backup, target);
     }
 
     /**
-     * Puts a store back as it was at a moment.
+     * Restores a store to a moment.
      *
-     * @param source where the store was, as {@link Backup#source} has it
-     * @param target an empty folder; what was not finished is damaged for everybody who looks at it
-     * @param keys what the store is encrypted with; null if it is not
-     * @return the last position of its log
-     * @throws StoreException if no backup has that moment, or something cannot be read or written
+     * @param source the store's former location, as in {@link Backup#source}
+     * @param target an empty folder; an unfinished restore leaves it marked as damaged
+     * @param keys the store's encryption keys; null if it is not encrypted
+     * @return the last position of the restored journal
+     * @throws StoreException if the backups do not cover that moment, or data cannot be read or written
      */
     public static long restore(
             BackupRepository backups, String source, Moment moment, Folder target, @Nullable KeyProvider keys) {
         return new StoreRestore(backups, source, keys).all(moment, target);
     }
 
-    /** The backups of a store, oldest first. */
+    /** Returns the backups of a store, oldest first. */
     public static List<Backup> of(BackupRepository backups, String source) {
         return Archive.backupsOf(backups, source);
     }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class StoredStates {
-    /** One pass over the log loads states whose files take about so many bytes. */
+    /** The approximate total file size of the states that one pass over the journal loads. */
     private static final long BATCH_BYTES = 16 << 20;
 
     private final Instant time;
@@ -68,7 +68,9 @@ public final class StoredStates {
         this(store, time, position, null);
     }
 
-    /** The same, but unless {@code only} is null, it takes memory for that object alone, and must read no other. */
+    /**
+     * Indexes a store. If {@code only} is not null, only that object is indexed and may be read, which saves memory.
+     */
     public StoredStates(Store store, Instant time, long position, @Nullable Identity only) {
         this.time = time;
         this.timeline = new Timeline(List.of(store), new StoreBackups.Moment(time, position), Set.of(), 0, only);

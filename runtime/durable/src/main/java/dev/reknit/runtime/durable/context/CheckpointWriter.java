@@ -17,7 +17,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The one thread that writes the checkpoints of a store, so that calls neither wait for them nor interrupt them. It ends when it is idle. */
+/**
+ * The single thread that writes the checkpoints of a store, so that calls neither wait for them nor interrupt them. The
+ * thread exits when it is idle.
+ */
 public final class CheckpointWriter {
     private static final long LOOK_MILLIS = 250;
 
@@ -25,7 +28,9 @@ public final class CheckpointWriter {
     private volatile @Nullable Thread thread;
     private volatile @Nullable Writing writing;
 
-    /** The checkpoint that the thread is at. Its end is not the future that a program gets, which that may cancel. */
+    /**
+     * The checkpoint in progress. Its {@code end} is separate from the future that the application gets and may cancel.
+     */
     private record Writing(ObjectContext of, CompletableFuture<@Nullable Void> end) {}
 
     public CheckpointWriter(String store) {
@@ -37,7 +42,7 @@ public final class CheckpointWriter {
         executor = serial;
     }
 
-    /** Has a task done, after those before it. */
+    /** Queues a task behind the earlier ones. */
     public CompletableFuture<@Nullable Void> submit(Runnable task) {
         Submitted done = new Submitted(task);
         try {
@@ -47,17 +52,17 @@ public final class CheckpointWriter {
                 thread = null;
             });
         } catch (RejectedExecutionException closed) {
-            done.run(); // It finds that the object's store is closed, and says so.
+            done.run(); // The task detects that the object's store is closed, and reports that.
         }
         return done;
     }
 
-    /** The same for a task that writes a checkpoint of an object, unless it finds that closed. */
+    /** Queues a task that writes a checkpoint of an object, unless the object is closed by then. */
     public CompletableFuture<@Nullable Void> submit(ObjectContext of, Runnable checkpoint) {
         return submit(() -> run(of, checkpoint));
     }
 
-    /** Runs such a task within another one. */
+    /** Runs a checkpoint task directly, within another task. */
     public void run(ObjectContext of, Runnable checkpoint) {
         Writing now = new Writing(of, new CompletableFuture<>());
         writing = now;
@@ -70,8 +75,8 @@ public final class CheckpointWriter {
     }
 
     /**
-     * Returns when no checkpoint is written of an object that has given up its identity. That would delete files which the next object with it reads, or
-     * builds on.
+     * Waits until no checkpoint of a closed object is being written. Such a checkpoint could delete files that the next
+     * object with the same identity reads or builds on.
      *
      * @throws dev.reknit.CheckpointDeadlockException if the writer waits for this thread
      */
@@ -82,15 +87,17 @@ public final class CheckpointWriter {
         }
     }
 
-    /** Whether it is the one that asks, as in a listener. */
+    /** Returns whether the current thread is the writer, as it is in a listener. */
     public boolean isThisThread() {
         return thread == Thread.currentThread();
     }
 
     /**
-     * Returns when a task that was submitted has ended, in whichever way; at once for another future. An interrupt is kept.
+     * Waits uninterruptibly until a submitted task has ended, with any outcome. Returns immediately for any other
+     * future.
      *
-     * @throws dev.reknit.CheckpointDeadlockException if the writer waits for this thread; the task is done when it does not any more
+     * @throws dev.reknit.CheckpointDeadlockException if the writer waits for this thread; the task completes once it no
+     *     longer does
      */
     public static void await(CompletableFuture<?> future) {
         if (future instanceof Submitted submitted) {
@@ -115,7 +122,10 @@ public final class CheckpointWriter {
         }
     }
 
-    /** Throws within a call, whose end an operation that waits for the writer would wait for in turn. */
+    /**
+     * Throws inside a checkpointed call. An operation that waits for the writer would deadlock there, since the writer
+     * waits for the call.
+     */
     public static void checkOutsideCalls() {
         if (UndoLog.current() != null) {
             throw new RefusedCallException(
@@ -146,7 +156,7 @@ public final class CheckpointWriter {
         }
     }
 
-    /** Takes no more tasks. */
+    /** Rejects further tasks. */
     public void shutdown() {
         if (executor instanceof ThreadPoolExecutor own) {
             own.shutdown();
@@ -154,7 +164,9 @@ public final class CheckpointWriter {
     }
 
     private final class Submitted extends CompletableFuture<@Nullable Void> {
-        /** Let go before anybody hears of its end, who may wait for its object to be collected. */
+        /**
+         * Cleared before the future completes, because a caller may then wait for the task's object to be collected.
+         */
         private final AtomicReference<@Nullable Runnable> task;
 
         Submitted(Runnable task) {

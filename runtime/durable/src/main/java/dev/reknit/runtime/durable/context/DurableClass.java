@@ -25,16 +25,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the annotations of a durable class say. Immutable.
+ * The settings of a durable class, from its annotations. Immutable.
  *
- * @param name of its objects in the store
- * @param formerNames what they were called before
+ * @param name the name of its objects in the store
+ * @param formerNames their former names
  * @param store the name of the store
- * @param every how many calls there may be between checkpoints; 0 for any number
- * @param intervalNanos how long it may take from a change to a checkpoint; 0 for ever, {@link Checkpointed#AUTO} for what {@link YoungDaly} says
- * @param keep how many checkpoints are kept
- * @param classes the names of the classes that the state may have objects of
- * @param reflects whether the weaver has seen that its methods lead to writes by reflection
+ * @param every the maximum number of calls between checkpoints; 0 for no limit
+ * @param intervalNanos the maximum time from a change to a checkpoint; 0 for no limit, {@link Checkpointed#AUTO} for
+ *     the result of {@link YoungDaly}
+ * @param keep the number of checkpoints to retain
+ * @param classes the names of the classes that the state may contain
+ * @param reflects whether the weaver found that its methods lead to reflective writes
  * @param logsEffects whether its journaled calls write redo records, rather than commands
  * @param key reads the key; null if there is none
  */
@@ -55,7 +56,7 @@ public record DurableClass(
 
         @Nullable MethodHandle key) {
 
-    /** The constant by which the weaver says so. */
+    /** The name of the marker field that the weaver adds for {@link #reflects}. */
     private static final String REFLECTS = "reknit$reflects";
 
     private static final String EFFECTS = "reknit$effects";
@@ -68,12 +69,12 @@ public record DurableClass(
     };
 
     /**
-     * Reads them.
+     * Reads the annotations of a class.
      *
-     * @param lookup the class and its rights
-     * @param classes separated by commas
+     * @param lookup a lookup with full access to the class
+     * @param classes the comma-separated names of the state's classes
      * @param withBuiltIn adds the journaled methods that the runtime declares for the class
-     * @throws IllegalStateException if they are not allowed
+     * @throws IllegalStateException if the annotations are not allowed
      */
     public static DurableClass of(
             MethodHandles.Lookup lookup, String classes, UnaryOperator<JournaledMethods> withBuiltIn) {
@@ -107,7 +108,7 @@ public record DurableClass(
                 key(lookup));
     }
 
-    /** Its own is among them: it stands in each checkpoint. */
+    /** Parses the names, and adds that of the durable class, which every checkpoint contains. */
     private static Set<String> names(Class<?> type, String classes) {
         Set<String> names = new HashSet<>(List.of(classes.split(",")));
         names.remove("");
@@ -151,7 +152,7 @@ public record DurableClass(
         return null;
     }
 
-    /** The type of the key; null if objects of a class have none. */
+    /** Returns the type of a class's key, or null if it has none. */
     public static @Nullable Class<?> keyType(Class<?> type) {
         Field field = keyField(type);
         return field == null ? null : field.getType();
@@ -189,7 +190,7 @@ public record DurableClass(
     }
 
     /**
-     * What an object is known by.
+     * Returns the identity of an object.
      *
      * @throws IllegalStateException if its key is null
      */
@@ -202,7 +203,7 @@ public record DurableClass(
         return identity;
     }
 
-    /** The same; null if its key is. */
+    /** Returns the identity of an object, or null if its key is null. */
     public @Nullable Identity identityIfAny(Object object) {
         if (key == null) {
             return new Identity(name, null);
@@ -250,12 +251,12 @@ public record DurableClass(
         return intervalNanos == Checkpointed.AUTO;
     }
 
-    /** A key as the store has it. */
+    /** Returns the stored form of a key. */
     public String text(Object value) {
         return checked(value instanceof Enum<?> constant ? constant.name() : value.toString());
     }
 
-    /** In the store it is UTF-8, where half a character would become another one. */
+    /** Keys are stored as UTF-8, in which an unpaired surrogate would turn into another character. */
     private String checked(String text) {
         boolean hasSurrogate = false;
         for (int i = 0; i < text.length(); i++) {

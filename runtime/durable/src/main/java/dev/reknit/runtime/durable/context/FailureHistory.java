@@ -11,18 +11,18 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How often runs of the program have failed, as a store knows it: a run that began and did not end in good order has. Read from the log with
- * everything else, and from checkpoints where the log was pruned. Safe for use by several threads once the store is open.
+ * Counts the runs of the application that ended without a clean shutdown. The count is read from the journal, and from
+ * checkpoints where the journal was pruned. Thread-safe once the store is open.
  */
 public final class FailureHistory implements RecordReader {
-    /** Before anything was seen, one failure a day is assumed. */
+    /** Without any history, one failure a day is assumed. */
     private static final double ASSUMED_MILLIS = TimeUnit.DAYS.toMillis(1);
 
     private long failures;
     private long millisBefore;
     private boolean running;
 
-    /** Up to where in the log it is known whether a run goes on. */
+    /** The journal position up to which {@link #running} is known. */
     private long knownAt;
 
     private final Clock clock;
@@ -41,7 +41,7 @@ public final class FailureHistory implements RecordReader {
         }
     }
 
-    /** Takes what a checkpoint knows; the log may be pruned up to it. */
+    /** Merges the history in a checkpoint, since the journal may be pruned up to it. */
     public void take(CheckpointHeader header, long position) {
         note(position, !header.clean());
         take(header.failures(), header.runMillis());
@@ -59,7 +59,7 @@ public final class FailureHistory implements RecordReader {
         millisBefore = Math.max(millisBefore, knownMillis);
     }
 
-    /** This run begins. */
+    /** Records the start of this run. */
     public void begin(Store store) {
         if (running) {
             failures++;
@@ -73,7 +73,7 @@ public final class FailureHistory implements RecordReader {
         append(store, true, Durability.SYNC);
     }
 
-    /** This run ends in good order. */
+    /** Records the clean shutdown of this run. */
     public void end(Store store, Durability durability) {
         append(store, false, durability);
     }
@@ -93,12 +93,12 @@ public final class FailureHistory implements RecordReader {
         return failures;
     }
 
-    /** How long all runs took, this one so far. */
+    /** Returns the total duration of all runs, including this one so far. */
     public long millis() {
         return millisBefore + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos);
     }
 
-    /** The mean time between failures, in nanoseconds. */
+    /** Returns the mean time between failures, in nanoseconds. */
     public double meanNanosBetweenFailures() {
         return YoungDaly.meanTimeBetweenFailures(millis(), failures, ASSUMED_MILLIS) * TimeUnit.MILLISECONDS.toNanos(1);
     }

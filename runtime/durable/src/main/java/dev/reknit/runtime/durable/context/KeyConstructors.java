@@ -12,7 +12,7 @@ public final class KeyConstructors {
 
     private KeyConstructors() {}
 
-    /** The constructor that takes the key and nothing else; null if there is none that can be called. */
+    /** Returns the constructor that takes only the key; null if there is no accessible one. */
     public static @Nullable Constructor<?> of(Class<?> type) {
         Class<?> key = DurableClass.keyType(type);
         OpenPackages.share(type);

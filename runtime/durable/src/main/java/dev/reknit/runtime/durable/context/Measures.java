@@ -5,12 +5,12 @@ import dev.reknit.runtime.metrics.StoreMeters;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What is counted and measured of one durable object. Written with the object's lock held or by the thread that writes checkpoints. */
+/** The counters and timings of one durable object. Written under the object's lock, or by the checkpoint writer. */
 public final class Measures {
     private final StoreMeters meters;
     private final AtomicLong changes = new AtomicLong();
 
-    /** More of them, counted by who has the lock. */
+    /** Further changes, counted without an atomic update by the holder of the lock. */
     private final AtomicLong logged = new AtomicLong();
 
     private volatile long checkpoints;
@@ -18,7 +18,7 @@ public final class Measures {
     private volatile long longestPauseNanos;
     private volatile CheckpointStatus.@Nullable Written last;
 
-    /** Those of one object; what all objects of its store have in common is counted in its meters, too. */
+    /** Creates the counters of one object. Checkpoints are also counted in the meters of its store. */
     Measures(StoreMeters meters) {
         this.meters = meters;
     }
@@ -27,22 +27,25 @@ public final class Measures {
         changes.incrementAndGet();
     }
 
-    /** The same where the log has all that was changed, so that nothing has to pin the object. For whoever has the lock. */
+    /**
+     * Counts a change that the journal has completely, so that the object need not be pinned. The caller holds the
+     * lock.
+     */
     public void logged() {
         logged.setRelease(logged.getPlain() + 1);
     }
 
-    /** How many calls have changed something since the last checkpoint was taken; begins to count anew. For whoever has the lock. */
+    /** Returns the number of calls with changes since the last checkpoint, and resets it. The caller holds the lock. */
     public long takeChanges() {
         return changes.getAndSet(0) + logged.getAndSet(0);
     }
 
-    /** A checkpoint of so many changes was not written, and will be. */
+    /** Adds back the changes of a checkpoint that was postponed. */
     public void putBack(long unwritten) {
         changes.addAndGet(unwritten);
     }
 
-    /** A checkpoint of so many changes could not be written. */
+    /** Counts a failed checkpoint, and adds its changes back. */
     public synchronized void failed(long unwritten) {
         putBack(unwritten);
         failures++;

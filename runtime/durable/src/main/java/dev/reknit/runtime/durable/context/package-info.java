@@ -1,6 +1,6 @@
 /**
- * What all layers know about one durable object and about its store, and the interfaces through which optional
- * features follow their life cycles. Nothing here calls a layer above, except through those interfaces. Start reading
+ * The state that all layers share about one durable object and its store, and the interfaces through which optional
+ * features follow their life cycles. Nothing here calls a higher layer, except through those interfaces. Start reading
  * at {@link dev.reknit.runtime.durable.context.ObjectContext}.
  */
 @NullMarked

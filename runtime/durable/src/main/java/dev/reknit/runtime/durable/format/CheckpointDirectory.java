@@ -18,14 +18,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects that have checkpoints, and which, as the log tells it apart from the checkpoints themselves: so that one that is damaged or missing is
- * missed, and its object never taken for a new one. An object is entered after each checkpoint. So one whose first did not come to its end is not
- * here, and begins with what the log has. Before the log is pruned where entries are, all are written again at its end; that is put off until it costs little
- * beside what was written since. Safe for use by several threads.
+ * The directory of objects and their checkpoints. It is stored in the journal, independently of the checkpoint files,
+ * so that a damaged or missing file is detected and its object is never mistaken for a new one. Thread-safe.
+ *
+ * <p>An object is entered after each checkpoint. If its first checkpoint did not complete, it has no entry, and is
+ * recovered from the journal alone. Before entries are pruned from the journal, all are appended again; that is
+ * deferred until its cost is small compared with the records written since.
  */
 public final class CheckpointDirectory {
 
-    /** So many records more than there are objects may be kept because of old entries. */
+    /** Old entries may hold back this many journal records, plus one for each object. */
     private static final int SLACK = 16;
 
     private static final int LONGEST_RECORD = 64 << 10;
@@ -33,22 +35,23 @@ public final class CheckpointDirectory {
     private final LogIndex index;
     private final Map<Identity, Entry> entries = new LinkedHashMap<>();
 
-    /** Deletions that did not come to their end. */
+    /** The deletions that have not completed. */
     private final List<Deleted> unfinished = new ArrayList<>();
 
-    /** Where the oldest entry is, or before; 0 if one is not in the log. */
+    /** A position at or before the oldest entry; 0 if an entry is not in the journal. */
     private long from = Long.MAX_VALUE;
 
     /**
-     * What is known of an object.
+     * The entry of an object.
      *
-     * @param number of the object in the log when it was entered first; 0 if it was not declared there, so that the log never has all of it
-     * @param formerNames what it was called before
-     * @param checkpoints the numbers of those on which no other builds, the newest last; empty if that was not written down, as in stores of earlier
-     *     versions, which entered an object before its first checkpoint
+     * @param number the object's number in the journal when it was first entered; 0 if it was not declared there, in
+     *     which case the journal alone can never recover it
+     * @param formerNames its former names
+     * @param checkpoints the numbers of the checkpoints on which no other builds, newest last. Empty in stores of
+     *     earlier versions, which entered an object before its first checkpoint
      */
     public record Entry(long number, List<String> formerNames, List<Long> checkpoints) {
-        /** The newest that was written down; 0 if none was. */
+        /** Returns the number of the newest recorded checkpoint, or 0 if there is none. */
         public long newest() {
             return checkpoints.isEmpty() ? 0 : checkpoints.get(checkpoints.size() - 1);
         }
@@ -59,10 +62,10 @@ public final class CheckpointDirectory {
     }
 
     /**
-     * An object that is to be deleted for good.
+     * An object that is being deleted permanently.
      *
-     * @param numbers that it has in the log
-     * @param position of the record that says so
+     * @param numbers its numbers in the journal
+     * @param position the position of its tombstone
      */
     public record Deleted(Identity identity, List<Long> numbers, long position) {}
 
@@ -92,7 +95,7 @@ public final class CheckpointDirectory {
         }
     }
 
-    /** Deletions that the log tells of, and that did not come to their end. */
+    /** Returns the deletions that the journal records and that have not completed. */
     public synchronized List<Deleted> unfinished() {
         return List.copyOf(unfinished);
     }
@@ -119,7 +122,7 @@ public final class CheckpointDirectory {
         return position;
     }
 
-    /** Drops an entry that a pack has made obsolete, unless the object has another by now. */
+    /** Drops an entry that a pack has made obsolete, unless it has been replaced meanwhile. */
     public synchronized void packed(Identity identity, Entry entry) {
         entries.remove(identity, entry);
     }
@@ -131,12 +134,12 @@ public final class CheckpointDirectory {
         }
     }
 
-    /** Nothing is left of some objects. */
+    /** Notes that the deletion of some objects is complete. */
     public synchronized void finished(Collection<Identity> deleted) {
         unfinished.removeIf(each -> deleted.contains(each.identity()));
     }
 
-    /** What went by a former name goes by it no more, unless it was entered by it again later. */
+    /** Stores an entry. Data under the object's former names moves to it, unless such a name is entered again later. */
     private void put(Identity identity, Entry entry) {
         if (!entry.isCalledAs(entries.put(identity, entry))) {
             for (String each : entry.formerNames()) {
@@ -147,8 +150,8 @@ public final class CheckpointDirectory {
     }
 
     /**
-     * Enters what was found and is not here: a process that goes down between a checkpoint and its entry leaves that to the next one, and earlier versions did
-     * not name checkpoints.
+     * Enters the checkpoint files that have no entry. A process may have crashed between a checkpoint and its entry,
+     * and earlier versions did not record checkpoints.
      */
     public synchronized void complete(Store store, CheckpointIndex checkpointIndex) {
         Map<Identity, Entry> found = new LinkedHashMap<>();
@@ -178,22 +181,22 @@ public final class CheckpointDirectory {
         return false;
     }
 
-    /** What is known of an object; null if it never had a checkpoint. */
+    /** Returns the entry of an object, or null if it never had a checkpoint. */
     public synchronized @Nullable Entry find(Identity identity) {
         return entries.get(identity);
     }
 
-    /** All entries as they are now. */
+    /** Returns a copy of all entries. */
     public synchronized Map<Identity, Entry> all() {
         return new LinkedHashMap<>(entries);
     }
 
     /**
-     * Enters which checkpoints an object has.
+     * Records the checkpoints of an object.
      *
-     * @param number as in the entry, if it has none yet
+     * @param number the object's number, used if it has no entry yet
      * @param newestFirst its checkpoints
-     * @return the position of the entry, which may not be safe yet
+     * @return the position of the entry, which may not be durable yet
      */
     public synchronized long enter(Store store, Identity identity, long number, List<StoredCheckpoint> newestFirst) {
         return enter(store, identity, entry(entries.get(identity), number, newestFirst));
@@ -214,7 +217,7 @@ public final class CheckpointDirectory {
                 tips(newestFirst));
     }
 
-    /** Those on which no other builds. */
+    /** Returns the numbers of the checkpoints on which no other builds. */
     private static List<Long> tips(List<StoredCheckpoint> newestFirst) {
         Set<Long> bases = new HashSet<>();
         newestFirst.forEach(each -> bases.add(each.header().base()));
@@ -225,7 +228,7 @@ public final class CheckpointDirectory {
                 .toList();
     }
 
-    /** Takes objects out. They begin anew when they are constructed next. */
+    /** Removes the entries of lost objects. They start empty when they are next constructed. */
     public static void giveUp(Store store, List<Identity> lost) {
         for (Identity each : lost) {
             long unused = store.append(RecordType.OBJECTS, to -> DirectoryItem.putReset(to, each), Durability.SYNC);
@@ -233,10 +236,10 @@ public final class CheckpointDirectory {
     }
 
     /**
-     * Sees that entries are no reason to keep much of the log.
+     * Appends the entries again if old ones would hold back much of the journal.
      *
-     * @param needed from where on the log is needed for other reasons
-     * @return from where on it is needed
+     * @param needed the first position that is needed for other reasons
+     * @return the first position that is needed
      */
     public synchronized long carriedBefore(Store store, long needed) {
         if (needed - from > SLACK + entries.size()) {
@@ -249,7 +252,7 @@ public final class CheckpointDirectory {
         from = write(store, entries);
     }
 
-    /** The position of the first record; all are safe. */
+    /** Appends entries, waits until they are durable, and returns the position of the first record. */
     private static long write(Store store, Map<Identity, Entry> entries) {
         int longest = Math.min(LONGEST_RECORD, store.maxRecordBytes());
         ByteBuffer record = ByteBuffer.allocate(longest);

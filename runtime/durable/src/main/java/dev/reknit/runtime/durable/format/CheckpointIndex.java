@@ -14,24 +14,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checkpoints in a store, by their objects, and what may be deleted: a checkpoint beyond those that are kept on which none of these builds; a
- * record of the log that comes before all that is needed to bring each kept checkpoint up to date. Safe for use by several threads.
+ * The checkpoint files of a store, by object. It also determines what may be deleted: surplus checkpoints on which no
+ * retained one builds, and journal records that no retained checkpoint needs. Thread-safe.
  */
 public final class CheckpointIndex {
-    /** Oldest first, so that each comes behind the one that it builds on. */
+    /** Oldest first, so that each checkpoint follows the one that it builds on. */
     private final Map<Identity, List<StoredCheckpoint>> byObject = new HashMap<>();
 
     public synchronized void add(StoredCheckpoint generation) {
         byObject.computeIfAbsent(generation.owner(), any -> new ArrayList<>()).add(generation);
     }
 
-    /** Takes one that says the same in the place of the newest of its object. */
+    /** Replaces the newest checkpoint of an object with an equivalent one. */
     public synchronized void replace(StoredCheckpoint newest, StoredCheckpoint by) {
         List<StoredCheckpoint> all = byObject.getOrDefault(newest.owner(), List.of());
         all.set(all.indexOf(newest), by);
     }
 
-    /** Those of an object, newest first. */
+    /** Returns the checkpoints of an object, newest first. */
     public synchronized List<StoredCheckpoint> of(Identity identity) {
         List<StoredCheckpoint> newestFirst = new ArrayList<>();
         for (StoredCheckpoint each : byObject.getOrDefault(identity, List.of())) {
@@ -40,7 +40,7 @@ public final class CheckpointIndex {
         return newestFirst;
     }
 
-    /** Gives those of one object to another, which goes on from it. */
+    /** Transfers the checkpoints of an object to its successor under a new name. */
     public synchronized void pass(Identity from, Identity to) {
         List<StoredCheckpoint> passed = byObject.remove(from);
         if (passed != null) {
@@ -50,13 +50,13 @@ public final class CheckpointIndex {
         }
     }
 
-    /** The oldest of an object; null if it has none. */
+    /** Returns the oldest checkpoint of an object, or null if it has none. */
     public synchronized @Nullable StoredCheckpoint oldest(Identity identity) {
         List<StoredCheckpoint> all = byObject.getOrDefault(identity, List.of());
         return all.isEmpty() ? null : all.get(0);
     }
 
-    /** The objects that have any. */
+    /** Returns the objects that have checkpoints. */
     public synchronized List<Identity> owners() {
         return byObject.entrySet().stream()
                 .filter(each -> !each.getValue().isEmpty())
@@ -74,7 +74,7 @@ public final class CheckpointIndex {
         return all.contains(newest) ? RecoveryRule.chain(all, newest) : null;
     }
 
-    /** Takes out those of an object that are not needed if so many are kept. */
+    /** Removes and returns the checkpoints of an object that are not needed if the given number is retained. */
     public synchronized List<StoredCheckpoint> dropBeyond(Identity identity, int keep) {
         List<StoredCheckpoint> all = byObject.getOrDefault(identity, List.of());
         Set<Long> bases = new HashSet<>();
@@ -91,12 +91,12 @@ public final class CheckpointIndex {
         return dropped;
     }
 
-    /** Takes out those of an object that are of a state before a position. */
+    /** Removes and returns the checkpoints of an object from before a position. */
     public List<StoredCheckpoint> takeBefore(Identity identity, long position) {
         return take(identity, each -> each.position() < position);
     }
 
-    /** Takes out some of an object. */
+    /** Removes and returns the matching checkpoints of an object. */
     public synchronized List<StoredCheckpoint> take(Identity identity, Predicate<StoredCheckpoint> which) {
         List<StoredCheckpoint> all = byObject.get(identity);
         if (all == null) {
@@ -119,9 +119,9 @@ public final class CheckpointIndex {
     }
 
     /**
-     * From where on the log is needed.
+     * Returns the first journal position that is needed.
      *
-     * @param end of what the index has all of; is returned if nothing is needed
+     * @param end the position up to which the index is complete; it is returned if nothing earlier is needed
      */
     public synchronized long neededFrom(LogIndex index, long end) {
         long from = end;
@@ -143,7 +143,7 @@ public final class CheckpointIndex {
                 from = Math.min(from, each.first());
             }
         }
-        // Verification takes a log that starts after all checkpoints for one that has lost segments.
+        // Verification would treat a journal that starts after all checkpoints as having lost segments.
         return Math.min(from, newest + 1);
     }
 }

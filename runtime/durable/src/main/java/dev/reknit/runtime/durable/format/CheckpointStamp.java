@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What follows the header of a checkpoint in the log, for those who restore a moment.
+ * The timestamp that follows the header of a checkpoint in the journal, for point-in-time restores.
  *
- * @param millis when it was taken, in ms since 1970-01-01T00:00Z; 0 if that is not known
+ * @param millis when the checkpoint was taken, in milliseconds since the epoch; 0 if unknown
  * @param isCopy whether a file has the same checkpoint
  */
 public record CheckpointStamp(long millis, boolean isCopy) {
@@ -18,7 +18,7 @@ public record CheckpointStamp(long millis, boolean isCopy) {
         return new CheckpointStamp(System.currentTimeMillis(), isCopy);
     }
 
-    /** Reads what is left of a record behind the header. */
+    /** Reads the rest of a record after the header. */
     private static CheckpointStamp read(ByteBuffer rest) {
         return rest.remaining() < BYTES
                 ? new CheckpointStamp(0, false)

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The records of one checkpoint behind its header, in memory. For one thread. */
+/** The records of one checkpoint that follow its header, in memory. Not thread-safe. */
 public final class EncodedRecords implements RecordSink {
     /** The type of a record after the objects of a checkpoint, with a call that a cluster had logged but not run. */
     public static final int CLUSTER_CALL = 5;
@@ -24,7 +24,7 @@ public final class EncodedRecords implements RecordSink {
 
     private int buffered;
 
-    /** Takes one. */
+    /** Receives a record. */
     @FunctionalInterface
     public interface Taker {
         void take(int type, byte[] bytes);
@@ -41,7 +41,7 @@ public final class EncodedRecords implements RecordSink {
         }
     }
 
-    /** Forgets the records, to take those of the next commit. */
+    /** Discards the records, so that the next commit can reuse this instance. */
     public void clear() {
         types.clear();
         records.clear();
@@ -96,7 +96,7 @@ public final class EncodedRecords implements RecordSink {
         }
     }
 
-    /** Those that have objects, as a whole. The last may be followed by unused bytes. */
+    /** Returns the records with objects, each joined from its chunks. The last may be followed by unused bytes. */
     public List<byte[]> objects() {
         if (buffer != null && records.isEmpty()) {
             return buffer;

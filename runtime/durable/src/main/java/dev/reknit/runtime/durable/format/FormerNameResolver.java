@@ -15,9 +15,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects whose class had other names: what the store has under those becomes a part of what it has of them. In memory this is so at
- * once, and the {@link CheckpointDirectory} says it before anything is written under the new name. That tells a continuation from two states that have
- * nothing to do with each other, as when the program had run before {@link dev.reknit.FormerNames} was there. Safe for use by several threads.
+ * Links objects to the data that is stored under the former names of their class. The link takes effect in memory
+ * immediately, and is recorded in the {@link CheckpointDirectory} before anything is written under the new name. That
+ * record distinguishes a continuation from two unrelated states, which arise if the renamed class ran before it had
+ * {@link dev.reknit.FormerNames}. Thread-safe.
  */
 public final class FormerNameResolver {
     private final StoreIndex store;
@@ -25,7 +26,7 @@ public final class FormerNameResolver {
     private final LogIndex index;
     private final CheckpointDirectory directory;
 
-    /** What objects of this process go on from. */
+    /** The former names from which the objects of this process continue. */
     private final Map<Identity, List<String>> past = new HashMap<>();
 
     /** The inverse of {@link #past}. */
@@ -39,10 +40,10 @@ public final class FormerNameResolver {
     }
 
     /**
-     * Finds what an object goes on from, and gives it that.
+     * Finds the data under an object's former names, and assigns it to the object.
      *
-     * @return the names that it was known by; empty if there is nothing under them
-     * @throws StateRecoveryException if there are two states, of which neither goes on from the other; nothing is changed
+     * @return the former names that have data; empty if there are none
+     * @throws StateRecoveryException if there are two states and neither continues the other; nothing is changed
      */
     public synchronized List<String> begin(Identity own, List<String> formerNames) {
         List<String> known = past.get(own);
@@ -125,7 +126,7 @@ public final class FormerNameResolver {
         return List.copyOf(names);
     }
 
-    /** What the directory has of an object, under its own name or one that it goes on from. */
+    /** Returns the directory entry of an object, under its own name or a former one. */
     public synchronized CheckpointDirectory.@Nullable Entry entry(Identity own) {
         CheckpointDirectory.Entry entry = directory.find(own);
         for (String each : past.getOrDefault(own, List.of())) {

@@ -11,8 +11,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a state up to date by the checkpoints that one object has in the log: each that has all changes since a position which the state has reached, or
- * that is whole. One whose last part is missing is passed over, and so is one that has what was taken back later. For one thread.
+ * Brings a state up to date from an object's redo records and checkpoints in the journal. A record applies if it is a
+ * whole state, or has all changes since a position that the state has reached. Incomplete checkpoints, and those with
+ * changes that were later rolled back, are skipped. Not thread-safe.
  */
 public final class LoggedCheckpoints implements RecordReader {
     private final @Nullable LoggedObject logged;
@@ -39,12 +40,12 @@ public final class LoggedCheckpoints implements RecordReader {
     private long gap;
 
     /**
-     * Creates it.
+     * Creates a reader.
      *
      * @param logged the index of the object's records; null if there are none
      * @param position the last record whose effect is in the state so far; 0 for none
      * @param restart discards that state, because a whole one follows
-     * @param state takes the encoded changes
+     * @param state receives the encoded changes
      */
     public LoggedCheckpoints(
             @Nullable LoggedObject logged, long position, Runnable restart, EncodedRecords.Taker state) {

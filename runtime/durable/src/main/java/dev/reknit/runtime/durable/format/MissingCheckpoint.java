@@ -12,23 +12,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A checkpoint that the log says is there, and that is not, or is not to be recognized. No crash explains that: one is written down after it is safe, and
- * deleted after a newer one is.
+ * A checkpoint that the journal records, but that is absent or unrecognizable. No crash explains that: a checkpoint is
+ * recorded only after it is durable, and deleted only after a newer one is.
  *
- * @param owner whose it is
+ * @param owner its object
  * @param number its number
- * @param newest the number of the one that builds on it, or its own
+ * @param newest the number of the checkpoint that builds on it, or its own
  */
 public record MissingCheckpoint(Identity owner, long number, long newest) {
-    /** As what is wrong with a file. */
+    /** Describes this loss as a flaw of a file. */
     public Flaw flaw() {
         return Flaw.damaged(Snapshot.file(number), 0, "this checkpoint of " + owner + " is missing or unrecognizable");
     }
 
     /**
-     * Finds them.
+     * Finds the missing checkpoints.
      *
-     * @param except the numbers of those that are there and damaged
+     * @param except the numbers of the checkpoints that exist but are damaged
      */
     public static List<MissingCheckpoint> in(
             CheckpointDirectory directory, CheckpointIndex checkpointIndex, Set<Long> except) {
@@ -49,7 +49,9 @@ public record MissingCheckpoint(Identity owner, long number, long newest) {
         return missing;
     }
 
-    /** If there is one that is newer than the log says, those before it may have been deleted for it. */
+    /**
+     * Returns the checkpoints that must exist. A file that is newer than the entry may have replaced the recorded ones.
+     */
     private static List<Long> expected(
             Identity identity, CheckpointDirectory.Entry entry, CheckpointIndex checkpointIndex) {
         long newest = newest(checkpointIndex.of(identity));
@@ -63,7 +65,7 @@ public record MissingCheckpoint(Identity owner, long number, long newest) {
         return newestFirst.isEmpty() ? 0 : newestFirst.get(0).number();
     }
 
-    /** Of a checkpoint and those that it builds on; 0 if none is. */
+    /** Returns the first missing number among a checkpoint and its bases; 0 if all exist. */
     private static long firstMissing(long tip, Map<Long, StoredCheckpoint> there) {
         long number = tip;
         while (number != 0) {

@@ -20,16 +20,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files that backups have of a store, from the last backup before a moment on.
+ * The backed-up files of a store, from the last backup before a moment on.
  *
- * @param view of all of them
+ * @param view a read-only store over those files
  */
 public record Archive(BackupRepository.StoreState state, StoreView view, Moment moment) implements AutoCloseable {
 
     /**
-     * Finds those up to the moment; for a time behind the newest backup, that one.
+     * Finds the files up to a moment. For a time after the newest backup, they end with that backup.
      *
-     * @throws StoreException if the backups do not have them
+     * @throws StoreException if the backups do not cover the moment
      */
     public static Archive until(BackupRepository backups, String source, Moment moment, @Nullable KeyProvider keys) {
         List<Backup> all = backupsOf(backups, source);
@@ -49,7 +49,7 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
         return of(state, moment, keys);
     }
 
-    /** Finds those from which the log of a store goes on; null if a part of the log is in neither. */
+    /** Finds the files that a store's own journal continues. Returns null if a part of the journal is in neither. */
     public static @Nullable Archive before(
             Store store, BackupRepository backups, String source, Moment moment, @Nullable KeyProvider keys)
             throws IOException {
@@ -80,14 +80,17 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
         return new Archive(state, view, moment);
     }
 
-    /** A store that was restored, or begun anew, has other records at the same positions. */
+    /**
+     * Returns whether a store continues these files. One that was restored or recreated has other records at the same
+     * positions.
+     */
     private boolean leadsTo(Store store) {
         long from = Math.max(store.first(), view.first());
         if (store.durable() < view.durable() || from > view.durable()) {
             return store.durable() >= view.durable();
         }
-        // Only what the store has is compared, since it may have erased some. Restores change what it tells of
-        // checkpoints.
+        // Compare only the records that the store has, since it may have erased some. Restores rewrite its records
+        // about checkpoints.
         BitSet compared = new BitSet();
         CRC32C there = new CRC32C();
         CRC32C here = new CRC32C();
@@ -111,13 +114,16 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
                 : !(record instanceof JournalRecord.Directory);
     }
 
-    /** The last position of the backup before the moment. */
+    /** Returns the last position of the backup before the moment. */
     public long from() {
         Backup base = state.base();
         return base == null ? 0 : base.position();
     }
 
-    /** Reads them, and those of a store that goes on from them; null for none. {@code only} is as for a timeline. */
+    /**
+     * Returns the timeline of these files, and of a store that continues them unless that is null. {@code only} is as
+     * in {@link Timeline}.
+     */
     public Timeline timeline(@Nullable Store following, @Nullable Identity only) throws IOException {
         return new Timeline(
                 following == null ? List.of(view) : List.of(view, following),

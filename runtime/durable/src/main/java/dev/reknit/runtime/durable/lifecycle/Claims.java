@@ -18,19 +18,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which live object has which identity in a store. Two would each save what the other does not know, so a second one is
- * refused, and never the first fenced: that may be the one that all threads use. Whether somebody still uses it, only
- * the garbage collector can tell.
+ * Maps each identity in a store to its live object. Two objects with one identity would overwrite each other's changes,
+ * so the second is rejected. The first is never fenced, because the application may still use it, which only the
+ * garbage collector can determine. Thread-safe.
  *
- * <p>What is known of an object refers to much of its state, so here it is referred to weakly: the object itself keeps
- * it. While a changed object has to be saved, its {@link Checkpointer} keeps both. Safe for use by several threads.
+ * <p>A {@link DurableObject} refers to much of its state, so it is held weakly here, and strongly by the application's
+ * object. While a changed object has to be saved, its {@link Checkpointer} pins both.
  */
 public final class Claims {
 
     private final FormerNameResolver resolver;
     private final Map<Identity, WeakReference<DurableObject>> durables = new ConcurrentHashMap<>();
 
-    /** Identities of objects that are being deleted for good, with what completes when others may have them. */
+    /** The identities that are being deleted, each with a future that completes when it can be claimed again. */
     private final Map<Identity, CompletableFuture<@Nullable Void>> deleted = new ConcurrentHashMap<>();
 
     private final ReferenceQueue<DurableObject> collected = new ReferenceQueue<>();
@@ -49,9 +49,9 @@ public final class Claims {
     }
 
     /**
-     * Gives an object its identity.
+     * Claims the identity of an object.
      *
-     * @return the identity of the object that has it and may still be used; null if there is none any more
+     * @return the identity of a conflicting object that may still be in use; null if the claim succeeded
      */
     public @Nullable Identity claim(DurableObject durable) {
         Identity holder = take(durable);
@@ -67,7 +67,10 @@ public final class Claims {
         return holder == null ? null : take(durable);
     }
 
-    /** Null if the object has its identity now; else who keeps it from that, perhaps one that is being deleted. */
+    /**
+     * Tries to claim the identity. Returns null on success, and otherwise the conflicting identity, which may be in the
+     * middle of a deletion.
+     */
     private @Nullable Identity take(DurableObject durable) {
         Identity own = durable.identity();
         for (String each : durable.type().formerNames()) {
@@ -107,8 +110,8 @@ public final class Claims {
     }
 
     /**
-     * Whether nobody refers to an object any more. What it has unsaved is saved before, since for that it is held. This
-     * thread must not refer to it meanwhile.
+     * Returns whether an object has become unreachable. Saves its changes first, since they pin it. This thread must
+     * hold no reference to it meanwhile.
      */
     private boolean isReleased(Identity identity) {
         return isSaved(identity) && Collector.hasTaken(() -> isGone(durables.get(identity)));
@@ -130,23 +133,23 @@ public final class Claims {
         return durable == null || durable.context().isGone();
     }
 
-    /** The one that has an identity and is alive; null if none is. */
+    /** Returns the live object with an identity, or null. */
     public @Nullable DurableObject alive(Identity identity) {
         WeakReference<DurableObject> reference = durables.get(identity);
         DurableObject durable = reference == null ? null : reference.get();
         return durable == null || durable.context().isGone() ? null : durable;
     }
 
-    /** An object gives up its identity, or was not constructed after all. */
+    /** Releases the identity of an object that was closed, or whose construction failed. */
     public void leave(DurableObject durable) {
         durable.context().holdsIdentity(false);
         durables.computeIfPresent(durable.identity(), (identity, there) -> there.refersTo(durable) ? null : there);
     }
 
     /**
-     * Keeps identities from being claimed, and gives those who have them.
+     * Reserves identities for a deletion, so that they cannot be claimed.
      *
-     * @return the objects that are alive or are being constructed
+     * @return the objects with those identities that are alive or under construction
      */
     List<DurableObject> keep(Collection<Identity> identities) {
         CompletableFuture<@Nullable Void> free = new CompletableFuture<>();
@@ -178,8 +181,8 @@ public final class Claims {
     }
 
     /**
-     * Lets identities be claimed again, by objects that have nothing of those before. An object that could not be
-     * closed keeps its own.
+     * Ends the reservation of identities, so that new objects can claim them. An object that could not be closed keeps
+     * its claim.
      */
     synchronized void free(Collection<Identity> identities) {
         Set<CompletableFuture<@Nullable Void>> free = new HashSet<>();
@@ -195,7 +198,7 @@ public final class Claims {
         free.forEach(each -> each.complete(null));
     }
 
-    /** Those whose objects are alive. */
+    /** Returns the live objects. */
     List<DurableObject> all() {
         sweep();
         List<DurableObject> all = new ArrayList<>();

@@ -5,9 +5,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Asks the garbage collector whether somebody still refers to an object, before another one is refused because of it;
- * as the JDK does before it says that there is no memory for buffers. Only where that takes a moment: who constructs an
- * object must not stop a program with a large heap.
+ * Runs the garbage collector to find out whether an object is still reachable, before another object is rejected
+ * because of it. The JDK does the same before it reports that direct memory is exhausted. Only small heaps are
+ * collected, since a constructor must not pause an application with a large one.
  */
 public final class Collector {
     private static final long MAX_BYTES = 512L << 20;
@@ -17,17 +17,17 @@ public final class Collector {
     private Collector() {}
 
     /**
-     * Whether an object is gone, perhaps after a collection.
+     * Returns whether an object has been collected, and requests a collection if necessary.
      *
-     * @param gone whether the weak reference to it was cleared
+     * @param gone tests whether the weak reference to the object was cleared
      */
     public static boolean hasTaken(BooleanSupplier gone) {
         return gone.getAsBoolean() || collect(gone);
     }
 
     /**
-     * One at a time: it may have been for several. A thread that has just ended with the object may still have it on
-     * its stack.
+     * Synchronized, because one collection may serve several callers. Repeated, because a thread that has just used the
+     * object may still have it on its stack.
      */
     private static synchronized boolean collect(BooleanSupplier gone) {
         Runtime heap = Runtime.getRuntime();

@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the totals of {@link Lifetimes} in the log of a store, so that they outlast the process. Subjects with new
- * failures or repairs are written within a minute; all are written each hour, at the end, and before the log is cut off
- * behind them. Safe for use by several threads.
+ * Persists the totals of {@link Lifetimes} in a store's journal, so that they outlast the process. Subjects with new
+ * failures or repairs are written within a minute. All are written hourly, at shutdown, and before their records are
+ * pruned. Thread-safe.
  */
 final class LoggedLifetimes implements RecordReader {
     private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
@@ -28,7 +28,7 @@ final class LoggedLifetimes implements RecordReader {
     private static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int MAX_SUBJECTS = 1_000;
 
-    /** Where other records have the number of their object. */
+    /** The value in the field where other records have the number of their object. */
     private static final long NO_OBJECT = -1;
 
     private final Store store;
@@ -60,9 +60,7 @@ final class LoggedLifetimes implements RecordReader {
         }
     }
 
-    /**
-     * Writes from now on. Only the program's own environment has a timer for it: a test would find that left behind.
-     */
+    /** Starts writing. Only the system environment gets a timer, since a test would report it as a leak. */
     void begin() {
         keeps = true;
         if (environment == Environment.system()) {
@@ -80,18 +78,19 @@ final class LoggedLifetimes implements RecordReader {
         });
     }
 
-    /** Writes what is new for the last time. */
+    /** Writes the remaining changes, and stops. */
     void end() {
         write(MILLISECOND);
         keeps = false;
     }
 
-    /** Writes the subjects that have changed, or were watched for some more time. */
+    /** Writes the subjects that have changed, or whose observed time has grown by the given amount. */
     private void write(long moreNanos) {
         if (!keeps) {
             return;
         }
-        List<Lifetimes> totals = history.totals(); // Without the lock: pools ask the program for their instances.
+        List<Lifetimes> totals =
+                history.totals(); // Outside the lock, because pools call the application for their instances.
         synchronized (this) {
             List<Lifetimes> kept = totals.subList(0, Math.min(totals.size(), MAX_SUBJECTS));
             totals.subList(kept.size(), totals.size()).forEach(each -> written.remove(each.subject()));
@@ -112,9 +111,9 @@ final class LoggedLifetimes implements RecordReader {
     }
 
     /**
-     * The log is about to be cut off before a position: writes again what would be lost.
+     * Rewrites the totals that pruning the journal before a position would lose.
      *
-     * @throws StoreException if that cannot be written
+     * @throws StoreException if they cannot be written
      */
     synchronized void carry(long needed) {
         long last = 0;

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
- * Who has constructed a durable object. One that a container or a recovery has constructed is provisional: it passes its
- * identity to an object of the application's, unless it was used. One that an atomic unit has constructed commits or
- * rolls back with that unit.
+ * Records what constructed a durable object. An object that a container or a recovery constructed is provisional:
+ * unless it was used, it yields its identity to an object that the application constructs. An object that a transaction
+ * constructed commits or rolls back with that transaction.
  */
 public final class ObjectOrigin {
     private final DurableObject durable;
@@ -26,7 +26,7 @@ public final class ObjectOrigin {
 
     private boolean rolledBack;
 
-    /** Whether it has a state that was saved with another object, and no checkpoint of its own. */
+    /** Whether it has adopted a state that was saved with another object, and has no checkpoint of its own yet. */
     private volatile boolean tookOver;
 
     /** The objects that referred to it when they were recovered. */
@@ -127,7 +127,7 @@ public final class ObjectOrigin {
         return inUnit && durable.calls().isOnlyConstructed();
     }
 
-    /** Has a new object saved with the unit that constructed it. */
+    /** Makes a new object commit with the transaction that constructed it. */
     private void constructedIn(UndoLog log, HeldLocks unit, Object self) {
         if (durable.calls().isOnlyConstructed() && unit instanceof AtomicUnit atomic) {
             inUnit = true;
@@ -136,7 +136,7 @@ public final class ObjectOrigin {
         ConstructedUndo.note(log, durable);
     }
 
-    /** Frees the identity after that unit has failed, so that a retry can construct the object again. */
+    /** Frees the identity after that transaction has failed, so that a retry can construct the object again. */
     void constructedInVain() {
         rolledBack = true;
         if (durable.context().state() != ObjectState.IN_DOUBT) {
@@ -144,7 +144,7 @@ public final class ObjectOrigin {
         }
     }
 
-    /** Does so only once the log has the outcome of the unit. */
+    /** Frees the identity of a rolled-back object, once the journal has the outcome of its transaction. */
     public void resolved() {
         if (!rolledBack) {
             return;
@@ -155,7 +155,8 @@ public final class ObjectOrigin {
     }
 
     /**
-     * Has an object refer to those that are alive now, in the place of those that were made for it. What it holds is made anew.
+     * Re-encodes and reloads an object, so that its references lead to the application's objects instead of the
+     * provisional ones.
      */
     private static void renew(DurableObject durable) {
         Object self = durable.object();

@@ -38,8 +38,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives an object the state that its store has: the newest checkpoint that is whole, then the calls after it. Changes nothing in the
- * store, but for marks of calls that the user gives up, so it can be stopped and begun again at any point.
+ * Restores the stored state of an object: the newest intact checkpoint, then the journal records after it. It changes
+ * nothing in the store, except to mark the calls that the user chooses to skip, so it can be interrupted and repeated
+ * at any point.
  */
 public final class Recovery implements ReplayListener {
     private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -51,10 +52,10 @@ public final class Recovery implements ReplayListener {
     private final Environment environment;
     private long lastProgressNanos;
 
-    /** The last record of the log whose effect is in the state that the object has got, and the hash of what the calls up to there did. */
+    /** The last journal record whose effect is in the restored state. */
     private long position;
 
-    /** Whether the object has got the state of a checkpoint, which may be one in the log. */
+    /** Whether the object has received the state of a checkpoint, from a file or from the journal. */
     private boolean isFilled;
 
     private long hash;
@@ -71,10 +72,10 @@ public final class Recovery implements ReplayListener {
     /** How many calls were recovered from redo records. */
     private long redone;
 
-    /** The file that the object has got its state from; null if none. */
+    /** The checkpoint file that the state was loaded from; null if none. */
     private @Nullable StoredCheckpoint loaded;
 
-    /** Has the records of the state that is being loaded. */
+    /** Holds the records of the state that is being loaded. */
     private @Nullable GraphDecoding decoding;
 
     private boolean foundAny;
@@ -88,9 +89,9 @@ public final class Recovery implements ReplayListener {
     }
 
     /**
-     * Recovers it.
+     * Recovers the object.
      *
-     * @throws StateRecoveryException if that cannot be done
+     * @throws StateRecoveryException if its state cannot be restored
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be read
      */
     void run() {
@@ -125,7 +126,7 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    /** The first half: gives the object the newest checkpoint. */
+    /** The first half of a recovery: loads the newest checkpoint into the object. */
     public void load() {
         try (PackLeases.Lease lease = store.contents().leases().acquire()) {
             loaded = checkpoint(source(lease));
@@ -136,7 +137,7 @@ public final class Recovery implements ReplayListener {
         return store.contents().source(object.identity(), lease.packs());
     }
 
-    /** The second half: runs the calls that the object has not had. May be repeated if the journal was cut since. */
+    /** The second half: replays the calls that the object lacks. May be repeated if the journal was truncated since. */
     public ReplayResult replay() {
         try (PackLeases.Lease lease = store.contents().leases().acquire()) {
             ObjectSource source = source(lease);
@@ -166,7 +167,7 @@ public final class Recovery implements ReplayListener {
         return result;
     }
 
-    /** Whether the store has nothing but calls beyond what the object has got. */
+    /** Returns whether the store has only commands beyond the state that the object has received. */
     public boolean lacksOnlyCalls() {
         try (PackLeases.Lease lease = store.contents().leases().acquire()) {
             ObjectSource source = source(lease);
@@ -384,7 +385,7 @@ public final class Recovery implements ReplayListener {
         reportUncompared(object, position, method);
     }
 
-    /** Once for all objects of a store. */
+    /** Reports, once for each method and store, that a replayed call could not be compared with the original. */
     public static void reportUncompared(ObjectContext object, long position, String method) {
         StoreContext store = object.store();
         if (store.isFirst("uncompared calls of " + method)) {

@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names of classes that a store has objects of, and that are no durable classes any more. When a class begins there as a new one, it may be one of
- * those that was moved or renamed, and its objects would be empty without a word. Safe for use by several threads.
+ * Reports stored objects whose class is no longer a durable class of the application. When a class appears in a store
+ * for the first time, it may be such a class under a new name, and its objects would silently start empty. Thread-safe.
  */
 final class UnclaimedNames {
-    /** As classes are called; what {@code name} of an annotation says mostly looks otherwise. */
+    /** Matches class names. A custom {@code name} in the annotation usually does not match. */
     private static final Pattern CLASS =
             Pattern.compile("([\\p{javaJavaIdentifierPart}]+\\.)*\\p{javaUpperCase}[\\p{javaJavaIdentifierPart}]*");
 
@@ -29,7 +29,10 @@ final class UnclaimedNames {
         this.store = store;
     }
 
-    /** An object of a class is constructed. If it is the first, and the store has none of its name, the names that are nobody's are told. */
+    /**
+     * Called when an object is constructed. For the first object of a class that is new to the store, reports the
+     * unclaimed names.
+     */
     synchronized void claim(DurableClass type, Identity identity) {
         if (!claimed.add(identity.name())) {
             return;
@@ -49,8 +52,8 @@ final class UnclaimedNames {
     /**
      * Reports the stored classes that the application has, but whose objects it would construct empty.
      *
-     * @param loader that of the durable class which opens the store. The thread's context loader may see an unwoven copy
-     *     of the application
+     * @param loader that of the durable class which opens the store. The thread's context loader may see an unwoven
+     *     copy of the application
      */
     void reportUnwoven(@Nullable ClassLoader loader) {
         Set<String> names;
@@ -66,7 +69,7 @@ final class UnclaimedNames {
                     store.report(StoreCode.RECOVERY_CLASS_NOT_WOVEN, each, MissingWeaving.remedy(List.of(type)));
                 }
             } catch (ClassNotFoundException | LinkageError absent) {
-                // The first class that begins as a new one reports it.
+                // It is reported when a class that is new to the store constructs its first object.
             }
         }
     }

@@ -27,7 +27,7 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
-/** Shows a store to JMX. */
+/** Exposes a store through JMX. */
 public final class StoreBean implements StoreMXBean {
     private final DurableStore store;
 
@@ -35,7 +35,10 @@ public final class StoreBean implements StoreMXBean {
         this.store = store;
     }
 
-    /** Shows a store on the server of this JVM, unless the system property {@code reknit/jmx/enabled} is {@code false}. */
+    /**
+     * Registers a store with the platform MBean server, unless the system property {@code reknit/jmx/enabled} is
+     * {@code false}.
+     */
     static void register(DurableStore store) {
         if ("false".equalsIgnoreCase(System.getProperty("reknit/jmx/enabled"))) {
             return;
@@ -46,19 +49,19 @@ public final class StoreBean implements StoreMXBean {
         } catch (JMException | RuntimeException failure) {
             ErrorStream.print(RuntimeCode.MBEAN_REGISTRATION_FAILED.with(store, failure));
         } catch (LinkageError withoutManagement) {
-            // Then nobody looks for beans either.
+            // Without the management module, there are no JMX clients either.
         }
     }
 
     public ObjectName registerWith(MBeanServer server) throws JMException {
         ObjectName name = new ObjectName("dev.reknit:type=Store,name=" + ObjectName.quote(store.toString()));
         if (server.isRegistered(name)) {
-            server.unregisterMBean(name); // Of a store that was closed.
+            server.unregisterMBean(name); // The bean of a store that was closed.
         }
         return server.registerMBean(new Described(this), name).getObjectName();
     }
 
-    /** With the words that an operator sees beside parameters. */
+    /** Adds the names and descriptions of parameters for JMX clients. */
     private static final class Described extends DescribedBean {
         Described(StoreBean bean) {
             super(bean, StoreMXBean.class);

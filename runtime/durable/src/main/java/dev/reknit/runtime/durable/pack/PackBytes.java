@@ -60,7 +60,7 @@ final class PackBytes {
         return bytes;
     }
 
-    /** Returns the buffer, with room for so many more bytes. */
+    /** Returns the buffer, grown if necessary to take the given number of further bytes. */
     ByteBuffer room(int bytes) {
         if (buffer.remaining() < bytes) {
             buffer = ByteBuffer.allocate(Math.addExact(buffer.position(), Math.max(bytes, buffer.position() / 2)))

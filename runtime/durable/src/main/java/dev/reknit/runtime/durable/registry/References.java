@@ -14,8 +14,9 @@ import java.lang.reflect.InvocationTargetException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable objects that another one refers to. What is not alive when that is recovered is constructed from its key. If the program constructs the same one
- * later, as it did when it ran first, that one takes the place of the other everywhere.
+ * Resolves the references of one durable object to others. During recovery, a referenced object that is not alive is
+ * constructed from its key. If the application later constructs that object itself, as it did in the first run, the new
+ * one replaces the provisional one in all references.
  */
 final class References implements StateOwners {
     private final Durables durables;

@@ -3,25 +3,27 @@ package dev.reknit.runtime.durable.registry;
 import dev.reknit.runtime.GeneratedClasses;
 import java.util.Arrays;
 
-/** What an object is to a durable class that its own class extends; asked by the class that it was just constructed by. */
+/** Classifies a subclass of a durable class, when the superclass's constructor runs for one of its instances. */
 public enum SubclassKind {
-    /** Of a class, or of one below, that was woven to be durable, too: it has a gate of its own. */
+    /** The subclass, or a class between the two, is itself woven as durable, and has its own gate. */
     DURABLE_BY_ITSELF,
-    /** Of one that a container made, and that may be the very thing: an intercepted bean, a configuration. */
+    /**
+     * A container generated the subclass, and its instance may hold the state: an intercepted bean, a configuration.
+     */
     MADE,
-    /** Of one that a container made to pass calls on to another object. */
+    /** A container generated the subclass as a proxy that delegates to another object. */
     PASSES_ON,
-    /** Of one that somebody wrote and no weaver has seen: what it has itself cannot be saved. */
+    /** A hand-written subclass that was not woven. Its own fields cannot be saved. */
     UNWOVEN;
 
-    /** The constant of a woven durable class. */
+    /** The name of the gate field in a woven durable class. */
     private static final String GATE = "reknit$durable";
 
     /**
-     * Tells.
+     * Classifies a subclass.
      *
      * @param type the class of the object
-     * @param durable a superclass of it
+     * @param durable a durable superclass of it
      */
     public static SubclassKind of(Class<?> type, Class<?> durable) {
         for (Class<?> each = type; each != durable; each = each.getSuperclass()) {
@@ -40,7 +42,7 @@ public enum SubclassKind {
             return Arrays.stream(type.getDeclaredFields())
                     .anyMatch(each -> each.getName().equals(GATE));
         } catch (LinkageError missing) {
-            return false; // It mentions a class that is not there, as containers' do.
+            return false; // The class refers to a missing class, as generated ones may.
         }
     }
 }

@@ -34,9 +34,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Takes an object and its partners back while they are alive. Run by the thread that writes checkpoints, so that no
- * file comes or goes meanwhile. Who the partners are is certain only while all of them are locked: so it locks those
- * that it knows of, looks, and begins again if there are more.
+ * Restores a live object, and the objects that shared transactions with it (its partners), to an earlier moment. Runs
+ * on the checkpoint writer's thread, so that no file is created or deleted meanwhile. The set of partners is certain
+ * only while all are locked. It therefore locks the known ones, checks again, and starts over if it finds more.
  */
 public final class LiveRestore {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -83,7 +83,10 @@ public final class LiveRestore {
         }
     }
 
-    /** Waits for one only, and holds none meanwhile: a unit may take them in any order. */
+    /**
+     * Locks all known objects. It waits for one lock only while it holds no other, since a transaction may lock them in
+     * any order.
+     */
     private List<DurableObject> lock() {
         List<DurableObject> order =
                 new ArrayList<>(known.values().stream().map(Alive::durable).toList());
@@ -121,7 +124,7 @@ public final class LiveRestore {
         return false;
     }
 
-    /** Looks in the store, then in its backups. */
+    /** Finds the earlier states in the store, or else in its backups. */
     private List<PastState> find() {
         Identity identity = first.identity();
         Timeline own =
@@ -151,7 +154,7 @@ public final class LiveRestore {
         try {
             return own.withPartners(first.identity()).stream().allMatch(this::isThere);
         } catch (StoreException refused) {
-            return false; // The backups may know the partners; if not, it is thrown again.
+            return false; // The backups may know the partners; if not, the exception is thrown again.
         }
     }
 

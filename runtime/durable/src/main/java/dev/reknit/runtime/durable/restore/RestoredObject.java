@@ -21,7 +21,9 @@ import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** One object in a {@link LiveRestore}, which has its lock and calls the methods in their order. */
+/**
+ * One object in a {@link LiveRestore}, which holds its lock and calls these methods in the order of their declaration.
+ */
 final class RestoredObject implements ReplayListener {
     private final DurableObject durable;
     private final Object self;
@@ -37,7 +39,7 @@ final class RestoredObject implements ReplayListener {
         this.unsaved = durable.unsaved();
     }
 
-    /** Writes all that it holds now to the log, by which the restore can be undone. */
+    /** Writes the whole current state to the journal, so that the restore can be undone. */
     void savePresent() {
         EncodedCheckpoint taken = takeAll();
         try {
@@ -57,7 +59,9 @@ final class RestoredObject implements ReplayListener {
         return durable.calls().encode();
     }
 
-    /** What was delivered is not sent again, and what was promised still is. */
+    /**
+     * Preserves the current messages of an outbox: delivered ones are not sent again, and pending ones are not lost.
+     */
     private <T> void spare(Queue<T> messages) {
         List<T> now = List.copyOf(messages);
         outboxes.add(() -> {
@@ -66,7 +70,10 @@ final class RestoredObject implements ReplayListener {
         });
     }
 
-    /** With the monitor, since calls that are run again may take it, and nobody is to get in between them. */
+    /**
+     * Loads an earlier state. Holds the monitor, since replayed calls may take it, and no other thread may run between
+     * them.
+     */
     void become(PastState state) {
         CheckpointHeader header = Objects.requireNonNull(state.header());
         GraphDecoding decoding = new GraphDecoding(durable.context().types());
@@ -80,7 +87,10 @@ final class RestoredObject implements ReplayListener {
         }
     }
 
-    /** As in a recovery, no journaled call can be made: it would stand in the log before the state that it met. */
+    /**
+     * Runs the {@code @AfterRecovery} methods. As in a recovery, journaled calls are rejected: their records would
+     * precede the state that they ran on.
+     */
     private void settle() {
         durable.journal().close("it is being restored");
         try {
@@ -90,7 +100,7 @@ final class RestoredObject implements ReplayListener {
         }
     }
 
-    /** Writes what it has become, which counts when the unit is in the log. */
+    /** Writes the restored state, which takes effect once its transaction is in the journal. */
     UnitRecord.Part prepare() {
         EncodedCheckpoint taken = takeAll();
         past = taken;
@@ -103,7 +113,10 @@ final class RestoredObject implements ReplayListener {
         durable.checkpointer().changedByUnit();
     }
 
-    /** Has it be what it was. If that fails, too, it is closed: the log has what it was. */
+    /**
+     * Rolls back to the state before the restore. If that fails too, the object is closed; the journal still has that
+     * state.
+     */
     void takeBack(Throwable why) {
         try {
             if (past != null) {
