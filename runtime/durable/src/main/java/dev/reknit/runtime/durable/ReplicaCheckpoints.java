@@ -27,13 +27,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries objects between a store of one process and a replicated one, without their classes: for the way from one machine to several, and for backups. For one
- * thread.
+ * Converts objects between a single-process store and a replicated one, without their classes. Used to migrate to a
+ * cluster, and for its backups. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public final class ReplicaCheckpoints implements AutoCloseable {
-    /** The type of a record behind the objects of a checkpoint, with a call that no process has made yet. */
+    /**
+     * The type of a record that follows the objects of a checkpoint, and holds a call that no process has executed yet.
+     */
     public static final int CALL = EncodedRecords.CLUSTER_CALL;
 
     private final DurableStore store;
@@ -67,7 +69,10 @@ public final class ReplicaCheckpoints implements AutoCloseable {
         });
     }
 
-    /** All objects, and for each whether it can be {@linkplain #read read}. The others have a journal that only their class can run. */
+    /**
+     * Returns all objects, each with whether it can be {@linkplain #read read}. The others have commands that only
+     * their class can replay.
+     */
     public Map<Member, Boolean> objects() {
         Map<Member, Boolean> all = new HashMap<>();
         store.identities().forEach(each -> all.put(each.member(), isReadable(compact(each))));

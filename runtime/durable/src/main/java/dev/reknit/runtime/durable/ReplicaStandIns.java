@@ -38,7 +38,7 @@ public final class ReplicaStandIns {
     /** By the name of the objects, a function from the key's text to a new instance; empty if it must not be used. */
     private final Map<String, Optional<StandInFactories.Factory>> factories = new ConcurrentHashMap<>();
 
-    /** Creates those of the store with a name. The loader finds classes that the application has not used yet. */
+    /** Creates the stand-ins of a store. The loader finds classes that the application has not used yet. */
     public ReplicaStandIns(String name, ReplicatedStore store, @Nullable ClassLoader loader, Environment environment) {
         this.name = name;
         this.store = store;

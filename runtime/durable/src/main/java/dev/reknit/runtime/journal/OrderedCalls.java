@@ -39,11 +39,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journaled calls on one object that several processes have, where all of them make each call in one order. The caller's thread encodes the call and
- * {@linkplain Sender gives it away}; whoever knows the order {@linkplain #run runs} it, on every process, as a journal is run again after a crash.
+ * The journaled calls on a replicated object, which every process executes in the same order. The caller's thread
+ * encodes a call and passes it to a {@link Sender}. In each process, the thread that knows the order then
+ * {@linkplain #run runs} it, as recovery replays a journal.
  *
- * <p>An encoded call says all that it needs: its method by name and version, the classes of its arguments, its seed of chance, and where its caller is. The time
- * comes from the order. Safe for use by several threads, but for {@link #run}.
+ * <p>An encoded call is self-contained: it has the method's name and version, the classes of its arguments, its random
+ * seed, and the caller's region. The time is assigned with the order. Thread-safe, except for {@link #run}.
  *
  * @hidden Internal; not part of the API.
  */
@@ -51,13 +52,13 @@ public final class OrderedCalls {
     private static final CallEncoding.Known NONE = (object, number) -> false;
     private static final CallShape RESULT = CallShape.of("result", List.of("result"), List.of("Ljava/lang/Object;"));
 
-    /** In the place of the length of the classes: {@link FieldNotes} come first. */
+    /** Written in place of the length of the classes if {@link FieldNotes} come first. */
     private static final int NOTES = -1;
 
     /** Precedes the secret of a call. No call without one begins so, since it is not valid modified UTF-8. */
     private static final int SECRET = -1;
 
-    /** Whether there ever were any in this process. */
+    /** Whether this process has ever had a replicated object. */
     private static volatile boolean used;
 
     private final Journal journal;
@@ -66,27 +67,27 @@ public final class OrderedCalls {
     private final Map<JournaledMethod, Head> heads = new ConcurrentHashMap<>();
     private final Map<DeclaredMethod, EntryInvoker> invokers = new ConcurrentHashMap<>();
 
-    /** What the last call that was run had, and most likely the next one has. */
+    /** Caches of the parts of the last call, which the next call most likely shares. */
     private final Repeated<EntryInvoker> lastInvoker = new Repeated<>();
 
     private final Repeated<Region> lastRegion = new Repeated<>();
     private final Repeated<CallDecoding> lastClasses = new Repeated<>();
 
-    /** Has calls made by every process. */
+    /** Submits calls for execution by every process. */
     @FunctionalInterface
     public interface Sender {
         /**
-         * Returns when a call was made, with what it returned.
+         * Submits a call, waits until it has been executed, and returns its result.
          *
-         * @param method for messages
-         * @param memory of the attempts that the caller makes
-         * @throws Throwable what the call threw, or kept it from being made
+         * @param method the method, for messages
+         * @param memory shared by the caller's attempts
+         * @throws Throwable the call's exception, or the reason why it was not executed
          */
         @Nullable
         Object send(byte[] call, String method, CallMemory memory) throws Throwable;
     }
 
-    /** Creates those of an object whose journal is never opened. */
+    /** Creates the ordered calls of an object whose journal is never opened. */
     public OrderedCalls(Journal journal, StateTypes types, Sender sender) {
         this.journal = journal;
         this.types = types;
@@ -98,7 +99,7 @@ public final class OrderedCalls {
         used = true;
     }
 
-    /** Whether any object may have its calls ordered; in most programs no call has to ask its own. */
+    /** Returns whether any object may be replicated. In most applications none is, which saves each call a check. */
     static boolean isUsed() {
         return used;
     }
@@ -127,10 +128,10 @@ public final class OrderedCalls {
         return new Sent(self, method);
     }
 
-    /** How each call of a method begins, and what the method is called. */
+    /** The encoded prefix of every call of a method, and the method's name. */
     private record Head(byte[] bytes, String name) {}
 
-    /** One call, from its arguments to its answer. */
+    /** One call on the caller's side, from its arguments to its result. */
     public final class Sent {
         private final Object self;
         private final JournaledMethod method;
@@ -199,7 +200,7 @@ public final class OrderedCalls {
         to.write(values, 0, length);
     }
 
-    // ---- for the order
+    // ---- for the thread that applies calls
 
     /** Adds a new secret to an encoded call, which makes its UUIDs cryptographically strong. */
     public static byte[] withSecret(byte[] call) {
@@ -209,11 +210,11 @@ public final class OrderedCalls {
     }
 
     /**
-     * Makes a call. Called with the object's lock, by one thread at a time.
+     * Executes a call. One thread at a time calls this, with the object's lock.
      *
-     * @param millis when it is made, in ms since 1970-01-01T00:00Z
-     * @param given is shown the arguments before the body gets them
-     * @throws ReplayException if this version of the class cannot make it; nothing has changed
+     * @param millis the time of the call, in milliseconds since the epoch
+     * @param given receives the arguments before the body does
+     * @throws ReplayException if this version of the class cannot execute the call; nothing has changed
      */
     public Outcome run(Object self, byte[] call, long millis, Consumer<@Nullable Object[]> given) {
         ByteBuffer bytes = ByteBuffer.wrap(call);
@@ -242,7 +243,7 @@ public final class OrderedCalls {
         }
     }
 
-    /** The object has a state that was saved, with the hash of the calls up to there. */
+    /** Notes that the object has loaded a saved state, with the hash of the calls up to that state. */
     public void goOnFrom(long hash) {
         journal.hash(hash);
     }
@@ -315,7 +316,7 @@ public final class OrderedCalls {
         return outcome;
     }
 
-    /** A part of a call that is read only if its bytes are not those of the last time. For one thread. */
+    /** A part of a call that is decoded only if its bytes differ from the previous call's. Not thread-safe. */
     private static final class Repeated<T> {
         private byte[] bytes = {};
         private @Nullable T value;
@@ -345,7 +346,7 @@ public final class OrderedCalls {
 
     // ---- results
 
-    /** Whether something is so plain that nobody can change it. */
+    /** Returns whether an object is of a simple immutable type. */
     public static boolean isValue(@Nullable Object object) {
         return object == null
                 || object instanceof String
@@ -355,9 +356,9 @@ public final class OrderedCalls {
     }
 
     /**
-     * What a call returned, for another process, or as something that nobody else has.
+     * Encodes the result of a call, for another process or to make a private copy.
      *
-     * @return null if that cannot be saved
+     * @return null if the result cannot be saved
      */
     public byte @Nullable [] encode(@Nullable Object result) {
         ClassTable classes = new ClassTable();
@@ -377,9 +378,9 @@ public final class OrderedCalls {
     }
 
     /**
-     * Undoes {@link #encode}.
+     * Decodes the result of {@link #encode}.
      *
-     * @throws StateReadException if this version of the program cannot read it
+     * @throws StateReadException if this version of the application cannot read it
      */
     public @Nullable Object decode(byte[] result) {
         try (DataInputStream from = new DataInputStream(new ByteArrayInputStream(result))) {
