@@ -39,6 +39,9 @@ public final class LogIndex implements RecordReader {
     /** The positions of the tombstones that no pack has yet. */
     private final Map<Named, Long> removed = new ConcurrentHashMap<>();
 
+    /** The objects that a committed transaction removes and that have no tombstone yet, with their last checkpoints. */
+    private final Map<Long, Long> pendingRemovals = new ConcurrentHashMap<>();
+
     /** The name and key of an object. */
     public record Named(String name, @Nullable String key) implements Comparable<Named> {
         @Override
@@ -160,6 +163,9 @@ public final class LogIndex implements RecordReader {
             for (UnitRecord.Part each : record.parts()) {
                 LoggedObject object = objects.get(each.object());
                 if (object != null) {
+                    if (record.removed().contains(each.object())) {
+                        pendingRemovals.put(each.object(), each.position());
+                    }
                     object.decided(
                             position,
                             each.position(),
@@ -231,6 +237,39 @@ public final class LogIndex implements RecordReader {
         remove(named, number);
         objects.remove(number);
         had.forEach(objects::remove);
+        pendingRemovals.remove(number);
+        had.forEach(pendingRemovals::remove);
+    }
+
+    /** Returns whether a committed transaction removes the object with a number, whose tombstone is still missing. */
+    public boolean isRemovalPending(long number) {
+        return !pendingRemovals.isEmpty() && pendingRemovals.containsKey(number);
+    }
+
+    /** Returns all such objects. */
+    public List<Named> pendingRemovals() {
+        List<Named> names = new ArrayList<>(0);
+        for (long number : pendingRemovals.keySet()) {
+            Named named = nameOf(number);
+            if (named != null) {
+                names.add(named);
+            }
+        }
+        return names;
+    }
+
+    /** Returns the position from which the log has to be kept for such objects; {@link Long#MAX_VALUE} if there are none. */
+    public long pendingRemovalsFrom() {
+        return pendingRemovals.entrySet().stream()
+                .filter(each -> nameOf(each.getKey()) != null)
+                .mapToLong(Map.Entry::getValue)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private @Nullable Named nameOf(long number) {
+        LoggedObject object = objects.get(number);
+        return object == null ? null : object.named();
     }
 
     /**

@@ -15,9 +15,15 @@ import java.util.UUID;
  * @param method that was called
  * @param stores if it was decided here, the others that take part; otherwise the one that decides
  * @param parts the checkpoints of its objects in this store
+ * @param removed the numbers of those among them that it removes
  * @hidden Internal; not part of the API.
  */
-public record UnitRecord(Kind kind, UUID id, long millis, String method, List<String> stores, List<Part> parts) {
+public record UnitRecord(
+        Kind kind, UUID id, long millis, String method, List<String> stores, List<Part> parts, List<Long> removed) {
+    /** Creates the record of a unit that removes no object. */
+    public UnitRecord(Kind kind, UUID id, long millis, String method, List<String> stores, List<Part> parts) {
+        this(kind, id, millis, method, stores, parts, List.of());
+    }
 
     /** What became of it. In the order of their numbers, from 1. */
     public enum Kind {
@@ -46,7 +52,7 @@ public record UnitRecord(Kind kind, UUID id, long millis, String method, List<St
 
     /** The same unit, of which something else is known now. */
     public UnitRecord as(Kind now) {
-        return new UnitRecord(now, id, millis, method, stores, parts);
+        return new UnitRecord(now, id, millis, method, stores, parts, removed);
     }
 
     /** The decision alone, for those who may ask for it. */
@@ -68,6 +74,7 @@ public record UnitRecord(Kind kind, UUID id, long millis, String method, List<St
             to.putLong(each.object());
             to.putLong(each.position());
         }
+        removed.forEach(to::putLong);
     }
 
     /** Reads one. */
@@ -84,7 +91,11 @@ public record UnitRecord(Kind kind, UUID id, long millis, String method, List<St
         for (int left = from.getInt(); left > 0; left--) {
             parts.add(new Part(from.getLong(), from.getLong()));
         }
-        return new UnitRecord(kind, id, millis, method, stores, parts);
+        List<Long> removed = new ArrayList<>(0);
+        while (from.hasRemaining()) {
+            removed.add(from.getLong());
+        }
+        return new UnitRecord(kind, id, millis, method, stores, parts, removed);
     }
 
     private static void putText(ByteBuffer to, String text) {

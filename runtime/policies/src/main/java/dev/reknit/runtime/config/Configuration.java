@@ -212,6 +212,15 @@ public final class Configuration {
     }
 
     /**
+     * Returns the keys of all settings for stores. The name of an environment variable is in lower case.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public List<String> storeKeys(@Nullable ClassLoader loader) {
+        return sources.of(loader).storeKeys();
+    }
+
+    /**
      * Checks that no settings are missing, before something is opened whose defaults would put data in the wrong place.
      *
      * @param subject for the message, such as {@code store default}

@@ -83,17 +83,23 @@ record Settings(List<Source> sources) {
         return all;
     }
 
-    /** As {@link Configuration#storeTypes}. */
-    Map<String, String> storeTypes() {
+    /** As {@link Configuration#storeKeys}. */
+    List<String> storeKeys() {
         List<String> keys = new ArrayList<>(values().keySet());
         for (Source source : sources) {
             if (source instanceof Source.Variables variables) {
                 variables.byName().keySet().forEach(each -> keys.add(each.toLowerCase(Locale.ROOT)));
             }
         }
+        keys.removeIf(each -> !each.startsWith(Key.STORE) && !each.startsWith("reknit_store_"));
+        return keys;
+    }
+
+    /** As {@link Configuration#storeTypes}. */
+    Map<String, String> storeTypes() {
         Pattern form = Pattern.compile("reknit[._]store[._]([^.]+)[._]type");
         Map<String, String> types = new HashMap<>();
-        for (String key : keys) {
+        for (String key : storeKeys()) {
             Matcher name = form.matcher(key);
             Setting type = name.matches() ? find(List.of(Key.STORE + name.group(1) + ".type")) : null;
             if (type != null) {

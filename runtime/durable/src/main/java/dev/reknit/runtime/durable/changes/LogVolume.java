@@ -39,6 +39,11 @@ public final class LogVolume {
         return imageBytes != 0 ? imageBytes : stateBytes;
     }
 
+    /** Returns {@link #stateBytes} and a share of the later changes, many of which overwrite each other. Needs no lock. */
+    public long estimatedStateBytes() {
+        return stateBytes() + bytes / 4;
+    }
+
     /** Notes a whole state in the journal. */
     public void image(long size) {
         imageBytes = size;

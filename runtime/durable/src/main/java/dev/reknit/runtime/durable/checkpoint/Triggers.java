@@ -128,4 +128,9 @@ final class Triggers {
         stopped = true;
         reset();
     }
+
+    /** Returns whether the timer of an interval is running, which keeps the object reachable. */
+    boolean isScheduled() {
+        return timer != null;
+    }
 }

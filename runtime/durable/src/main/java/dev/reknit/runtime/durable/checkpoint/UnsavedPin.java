@@ -94,7 +94,7 @@ final class UnsavedPin {
     private synchronized void pin() {
         pinned = closed ? null : object.object();
         if (pinned != null) {
-            object.store().pins().add(this);
+            object.store().pins().put(object, this);
             scheduleIfDue(IDLE_NANOS);
         }
     }
@@ -220,7 +220,7 @@ final class UnsavedPin {
     }
 
     /** Returns whether any were left. */
-    private synchronized boolean cancelComparisons() {
+    synchronized boolean cancelComparisons() {
         boolean any = comparisonsLeft > 0;
         comparisonsLeft = 0;
         return any;
@@ -238,7 +238,7 @@ final class UnsavedPin {
 
     private void unpin() {
         pinned = null;
-        object.store().pins().remove(this);
+        object.store().pins().remove(object);
         if (timer != null) {
             timer.cancel();
             timer = null;

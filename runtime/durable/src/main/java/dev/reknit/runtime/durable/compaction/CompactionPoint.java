@@ -38,6 +38,7 @@ final class CompactionPoint {
                 position = Math.min(position, each.position() - 1);
             }
         }
+        position = Math.min(position, store.index().pendingRemovalsFrom() - 1);
         return position < store.store().first() - 1 ? 0 : position;
     }
 

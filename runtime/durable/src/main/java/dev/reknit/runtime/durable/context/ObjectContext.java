@@ -55,6 +55,7 @@ public final class ObjectContext {
     private volatile String ending = "";
 
     private volatile boolean holdsIdentity;
+    private volatile boolean removedInUnit;
     private volatile boolean provisional;
     private volatile boolean obtainedByKey;
     /** Whether one of the unsettled calls has no compensation. */
@@ -163,6 +164,20 @@ public final class ObjectContext {
     /** Returns whether changes are saved: the object is ready, holds its identity, and its store is no standby. */
     public boolean saves() {
         return isReady() && !store.store().isStandby() && holdsIdentity && !isGone();
+    }
+
+    /** Returns whether calls have changed the object since its last checkpoint, and their changes will be saved. */
+    public boolean hasChangesToSave() {
+        return measures.changes() > 0 && saves();
+    }
+
+    /** Returns whether the transaction that holds the lock removes the object when it commits. */
+    public boolean isRemovedInUnit() {
+        return removedInUnit;
+    }
+
+    public void removedInUnit(boolean removed) {
+        removedInUnit = removed;
     }
 
     /** Returns why the object is not ready, as a clause for messages. */

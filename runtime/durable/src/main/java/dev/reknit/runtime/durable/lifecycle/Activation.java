@@ -36,6 +36,11 @@ public final class Activation {
         return current != null && current.identity.equals(identity) ? current : null;
     }
 
+    /** Returns whether this thread is constructing an object for the runtime, and so may hold its lock. */
+    public static boolean isActive() {
+        return CURRENT.get() != null;
+    }
+
     /** Returns whether the object that this thread constructs may move between the processes of a shared store. */
     public static boolean isMovable(Identity identity) {
         Activation current = of(identity);

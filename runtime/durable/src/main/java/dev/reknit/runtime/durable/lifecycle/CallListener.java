@@ -196,7 +196,11 @@ final class CallListener implements JournalOwner, CommitTarget {
 
     @Override
     public void changedByUnit() {
-        checkpointer.changedByUnit();
+        if (context.store().index().isRemovalPending(context.log().number())) {
+            durable.removedByUnit();
+        } else {
+            checkpointer.changedByUnit();
+        }
     }
 
     @Override

@@ -146,6 +146,13 @@ public final class DurableObject {
         context.fenceAndClose(context + " was deleted; construct another object to start from the initial state");
     }
 
+    /** Closes an object whose removal a transaction has committed. It keeps its identity until the tombstone follows. */
+    void removedByUnit() {
+        delete();
+        context.removedInUnit(false);
+        store.awaitsTombstone(this);
+    }
+
     /** Closes the object, because its store is closed. */
     public void close() {
         context.storeClosed();

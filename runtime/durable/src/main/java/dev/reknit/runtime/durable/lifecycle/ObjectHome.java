@@ -1,11 +1,14 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +55,16 @@ public interface ObjectHome {
 
     /** Removes an object durably; returns whether there was one. */
     boolean remove(DurableClass type, Identity identity);
+
+    /**
+     * Removes an object if and when a transaction commits; returns whether there is one.
+     *
+     * @param find returns the object, after loading it if necessary; null if it does not exist
+     */
+    default boolean removeInUnit(Identity identity, AtomicUnit unit, Supplier<@Nullable Object> find) {
+        throw new RefusedCallException(identity + " cannot be removed within " + unit
+                + ", because several processes use its store. Remove it after the call");
+    }
 
     /** Erases every trace of some objects. */
     void delete(List<Identity> identities);

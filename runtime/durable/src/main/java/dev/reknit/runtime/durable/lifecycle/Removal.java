@@ -31,7 +31,22 @@ final class Removal {
         store.store().checkAvailable();
         store.throttle();
         List<DurableObject> live = store.claims().keep(identities);
-        existed = !live.isEmpty();
+        return remove(live);
+    }
+
+    /** Appends the tombstone for a removal that a transaction has committed, unless another thread has done so. */
+    void complete() {
+        store.store().checkAvailable();
+        List<DurableObject> live = store.claims().keep(identities);
+        if (store.isRemovalPending(identities.get(0))) {
+            boolean unused = remove(live);
+        } else {
+            store.claims().free(identities);
+        }
+    }
+
+    private boolean remove(List<DurableObject> live) {
+        existed = live.stream().anyMatch(each -> each.context().hasChangesToSave());
         CompletableFuture<@Nullable Void> withFiles = null;
         try {
             live.forEach(each -> InDoubtUnit.checkReleasable(each.context()));

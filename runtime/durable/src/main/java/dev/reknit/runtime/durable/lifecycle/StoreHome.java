@@ -68,7 +68,37 @@ public abstract class StoreHome implements ObjectHome {
 
         @Override
         public long stateBytes() {
-            return durable.unsaved().volume().stateBytes();
+            return durable.unsaved().volume().estimatedStateBytes();
+        }
+
+        @Override
+        public boolean isBeingSaved() {
+            return durable.context().hasChangesToSave() || durable.lock().isHeldByCurrentThread();
+        }
+
+        @Override
+        public boolean isRemovedByThisThread() {
+            return durable.context().isRemovedInUnit() && durable.lock().isHeldByCurrentThread();
+        }
+
+        @Override
+        public void onUse(Runnable listener) {
+            durable.checkpointer().onUse(listener);
+        }
+
+        @Override
+        public boolean isPinned() {
+            return durable.checkpointer().retainsObject();
+        }
+
+        @Override
+        public boolean hasUnsavedChanges() {
+            return durable.unsaved().pending().hasUnlogged();
+        }
+
+        @Override
+        public void save(boolean unpins) {
+            durable.checkpointer().saveEarly(unpins);
         }
 
         /** Compares the state for the last time, and saves the changes that only the object has. */

@@ -4,38 +4,52 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.lifecycle.Activation;
 import dev.reknit.runtime.durable.lifecycle.CachedObject;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreSettings;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the recently used objects of one store reachable, up to a size and an idle time. Passivation only drops this
- * reference, so an object that is still in use remains the one object of its key. Thread-safe.
+ * reference, so an object that is still in use remains the one object of its key. An object is weighed again after each
+ * call that has made it grow. Thread-safe.
  */
 final class ObjectCache {
     private static final Duration DEFAULT_IDLE = Duration.ofMinutes(10);
     private static final long EXPIRY_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     /** Estimates of the heap for the bookkeeping of an object, and for each byte of its encoded state. */
     private static final int OBJECT_BYTES = 8 << 10;
 
     private static final int HEAP_PER_ENCODED_BYTE = 8;
+    /** The {@link PinnedObjects} get a quarter of the configured size. */
+    private static final int PINNED_SHARE = 4;
 
     private final Cache<Entry, Entry> entries;
     private final long maxWeight;
+    private final PinnedObjects pinned;
+    private final Queue<Entry> grown = new ConcurrentLinkedQueue<>();
+    private final Runnable maintain = this::maintain;
+    private volatile boolean maintenanceDue;
 
     /** An object under one key in the map of its class. */
     static final class Entry {
         private final Map<Object, Entry> map;
         private final Object key;
         private final CachedObject cached;
+        private final PinnedObjects.Pin pin = new PinnedObjects.Pin(this);
         private volatile int weight;
+        private volatile boolean isEvicted;
+        private volatile boolean isGrown;
+        private volatile boolean isStored;
 
         Entry(Map<Object, Entry> map, Object key, CachedObject cached) {
             this.map = map;
@@ -46,14 +60,24 @@ final class ObjectCache {
         CachedObject cached() {
             return cached;
         }
+
+        /** Returns whether the store is known to have the object. That holds until the object is closed. */
+        boolean isStored() {
+            return isStored;
+        }
+
+        void stored() {
+            isStored = true;
+        }
     }
 
     ObjectCache(StoreSettings settings, Environment environment) {
         long bytes = settings.bytes("cacheBytes", 0, Runtime.getRuntime().maxMemory() / 8);
         // An object that is larger than the cache would be loaded for each call.
         maxWeight = Math.min(Integer.MAX_VALUE, Math.max(OBJECT_BYTES, bytes / 2));
+        pinned = new PinnedObjects(bytes / PINNED_SHARE);
         entries = Caffeine.newBuilder()
-                .maximumWeight(bytes)
+                .maximumWeight(bytes - bytes / PINNED_SHARE)
                 .<Entry, Entry>weigher((entry, same) -> entry.weight)
                 .expireAfterAccess(settings.duration("cacheIdle", DEFAULT_IDLE))
                 .ticker(environment.clock()::nanoTime)
@@ -66,16 +90,23 @@ final class ObjectCache {
     }
 
     void add(Entry entry) {
+        entry.cached.onUse(() -> used(entry));
+        put(entry);
+    }
+
+    private void put(Entry entry) {
         entry.weight = weigh(entry);
+        entry.isEvicted = false;
         entry.map.put(entry.key, entry);
         entries.put(entry, entry);
     }
 
-    /** Notes a use of an object, which may have grown since the last one. */
+    /** Notes a request for an object. */
     void touch(Entry entry) {
-        if (entries.getIfPresent(entry) == null || weigh(entry) > entry.weight * 3L / 2) {
-            add(entry);
+        if (entries.getIfPresent(entry) == null || hasGrown(entry)) {
+            put(entry);
         }
+        maintainIfDue();
     }
 
     void remove(Entry entry) {
@@ -84,16 +115,77 @@ final class ObjectCache {
     }
 
     private int weigh(Entry entry) {
-        long encoded = entry.cached.stateBytes();
-        return (int) Math.min(maxWeight, OBJECT_BYTES + HEAP_PER_ENCODED_BYTE * encoded);
+        return (int) Math.min(maxWeight, heapBytes(entry.cached));
+    }
+
+    static long heapBytes(CachedObject object) {
+        return OBJECT_BYTES + HEAP_PER_ENCODED_BYTE * object.stateBytes();
+    }
+
+    private boolean hasGrown(Entry entry) {
+        return weigh(entry) > entry.weight * 3L / 2;
+    }
+
+    /** An object was changed, or has handed out a part. The thread may hold locks, so the work is deferred. */
+    private void used(Entry entry) {
+        CachedObject object = entry.cached;
+        boolean isDue = false;
+        if (!entry.isEvicted && !entry.isGrown && hasGrown(entry)) {
+            entry.isGrown = true;
+            grown.add(entry);
+            isDue = true;
+        }
+        if (object.isPinned()) {
+            isDue |= pinned.usedByThisThread(
+                    entry.pin, entry.isEvicted ? heapBytes(object) : 0, object.hasUnsavedChanges());
+        }
+        if (isDue) {
+            maintenanceDue = true;
+            if (!UndoLog.isOutside()) {
+                UndoLog.afterScopes(maintain);
+            }
+        }
+    }
+
+    /** Brings the cache back into its bounds: now, or when the calls of this thread have ended. */
+    void maintainIfDue() {
+        if (!maintenanceDue) {
+            return;
+        }
+        if (!UndoLog.isOutside()) {
+            UndoLog.afterScopes(maintain);
+        } else if (!Activation.isActive()) {
+            maintain();
+        }
+    }
+
+    private void maintain() {
+        maintenanceDue = false;
+        for (Entry each = grown.poll(); each != null; each = grown.poll()) {
+            each.isGrown = false;
+            reweigh(each);
+        }
+        pinned.trim(this::reweigh);
+    }
+
+    private void reweigh(Entry entry) {
+        if (!entry.isEvicted && hasGrown(entry)) {
+            entry.weight = weigh(entry);
+            entries.asMap().replace(entry, entry);
+        }
     }
 
     private void evicted(@Nullable Entry entry, @Nullable Entry same, RemovalCause cause) {
         if (entry == null || !cause.wasEvicted()) {
             return;
         }
+        CachedObject object = entry.cached;
+        entry.isEvicted = true;
         entry.map.remove(entry.key, entry);
-        entry.cached.evicted();
+        object.evicted();
+        if (object.isPinned() && pinned.evicted(entry.pin, heapBytes(object), object.hasUnsavedChanges())) {
+            maintenanceDue = true;
+        }
         Reference.reachabilityFence(entry);
     }
 

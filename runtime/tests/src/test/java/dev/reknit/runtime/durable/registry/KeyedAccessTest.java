@@ -44,6 +44,11 @@ class KeyedAccessTest {
         void book(String name) {
             guest = name;
         }
+
+        @Checkpointed
+        void hold(String name) {
+            guest = name;
+        }
     }
 
     @AfterEach
@@ -145,5 +150,31 @@ class KeyedAccessTest {
         Trolley.of("ann").add("milk");
         crash();
         assertThat(Trolley.of("ann").articles()).containsExactly("milk");
+    }
+
+    @Test
+    void objectWhoseFirstChangeFailed_isNeitherFoundNorListed() {
+        assertThatThrownBy(KeyedAccessTest::addAndFail).isInstanceOf(IllegalArgumentException.class);
+
+        assertThat(Checkpoints.find(Trolley.class, "ann")).isEmpty();
+        assertThat(Checkpoints.keys(Trolley.class)).isEmpty();
+        Trolley.of("ann").add("milk");
+        assertThat(Checkpoints.find(Trolley.class, "ann")).isPresent();
+        assertThat(Checkpoints.keys(Trolley.class)).containsExactly("ann");
+    }
+
+    @Test
+    void objectWithOnlyAnUnsavedChange_isFoundAndListed() {
+        Checkpoints.get(Seat.class, 1).book("ann");
+        Checkpoints.get(Seat.class, 2).hold("bob");
+        Checkpoints.get(Seat.class, 3).book("cy");
+        Seat untouched = Checkpoints.get(Seat.class, 4);
+
+        assertThat(Checkpoints.find(Seat.class, 2)).isPresent();
+        assertThat(Checkpoints.keys(Seat.class, null, 2)).containsExactly("1", "2");
+        assertThat(Checkpoints.keys(Seat.class, "2", 2)).containsExactly("3");
+        assertThat(Checkpoints.find(Seat.class, untouched.number)).isEmpty();
+        assertThat(Checkpoints.remove(Seat.class, 4)).isFalse();
+        assertThat(Checkpoints.remove(Seat.class, 2)).isTrue();
     }
 }

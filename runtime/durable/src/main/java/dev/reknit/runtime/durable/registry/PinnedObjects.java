@@ -1,0 +1,171 @@
+package dev.reknit.runtime.durable.registry;
+
+import dev.reknit.runtime.durable.lifecycle.CachedObject;
+import java.lang.ref.WeakReference;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the objects that stay reachable although the cache does not account for them. An object is pinned for some
+ * seconds after a change that is not journaled, or after it has handed out an array. Under load, those seconds would
+ * fill the heap. So the threads that pin objects also unpin the oldest ones, which throttles them.
+ *
+ * <p>An evicted object counts with its weight. The size of a change is unknown until it is encoded, so each object with
+ * unsaved changes also counts with the growth that recent ones have had. Thread-safe.
+ */
+final class PinnedObjects {
+    /** Every so many objects with unsaved changes, one is saved at once, to notice when the changes become larger. */
+    private static final int SAMPLE_INTERVAL = 4;
+    /** The heap for an entry of the queue. */
+    private static final int MIN_BYTES = 256;
+
+    /** The object that a thread has pinned last. */
+    private static final ThreadLocal<@Nullable Pin> LATEST = new ThreadLocal<>();
+
+    private final long maxBytes;
+    /** The oldest first. Guarded by this, as are the fields below. */
+    private final Set<Pin> queue = new LinkedHashSet<>();
+
+    private long knownBytes;
+    private int unsavedCount;
+    private long growthBytes;
+    private int untilSample;
+    private @Nullable Pin sample;
+
+    /** The place of an object in the queue. It does not keep the object reachable. */
+    static final class Pin extends WeakReference<ObjectCache.Entry> {
+        /** The thread that has pinned no other object since. It may be about to write to an array that it has got. */
+        private volatile @Nullable Thread user;
+
+        private volatile long bytes;
+        private volatile boolean isUnsaved;
+
+        Pin(ObjectCache.Entry entry) {
+            super(entry);
+        }
+
+        private boolean isInUse() {
+            Thread thread = user;
+            return thread != null && thread.isAlive();
+        }
+    }
+
+    PinnedObjects(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    /** Notes that this thread uses an object; returns whether {@link #trim} is due. */
+    boolean usedByThisThread(Pin pin, long bytes, boolean isUnsaved) {
+        Pin previous = LATEST.get();
+        Thread thread = Thread.currentThread();
+        if (previous != pin) {
+            LATEST.set(pin);
+            if (previous != null && previous.user == thread) {
+                previous.user = null;
+            }
+        }
+        if (pin.user != thread) {
+            pin.user = thread;
+        }
+        return add(pin, bytes, isUnsaved, previous == pin ? null : previous);
+    }
+
+    /** Notes that the cache has evicted a pinned object; returns whether {@link #trim} is due. */
+    boolean evicted(Pin pin, long bytes, boolean isUnsaved) {
+        return add(pin, bytes, isUnsaved, null);
+    }
+
+    private boolean add(Pin pin, long bytes, boolean isUnsaved, @Nullable Pin previous) {
+        long charge = Math.max(MIN_BYTES, bytes);
+        if (pin.bytes == charge && pin.isUnsaved == isUnsaved) {
+            return false;
+        }
+        synchronized (this) {
+            if (isUnsaved && !pin.isUnsaved && previous != null && previous.isUnsaved && --untilSample <= 0) {
+                untilSample = SAMPLE_INTERVAL;
+                sample = previous;
+            }
+            remove(pin);
+            queue.add(pin);
+            pin.bytes = charge;
+            pin.isUnsaved = isUnsaved;
+            knownBytes += charge;
+            unsavedCount += isUnsaved ? 1 : 0;
+            return sample != null || isFull();
+        }
+    }
+
+    private void remove(Pin pin) {
+        if (queue.remove(pin)) {
+            knownBytes -= pin.bytes;
+            unsavedCount -= pin.isUnsaved ? 1 : 0;
+            pin.bytes = 0;
+            pin.isUnsaved = false;
+        }
+    }
+
+    private boolean isFull() {
+        return knownBytes + unsavedCount * growthBytes > maxBytes;
+    }
+
+    /** Saves and unpins the oldest objects until the others fit. The caller is in no call, since this may wait. */
+    void trim(Consumer<ObjectCache.Entry> reweigh) {
+        Pin sampled = takeSample();
+        ObjectCache.Entry entry = sampled == null ? null : sampled.get();
+        if (entry != null) {
+            save(entry, false, reweigh);
+        }
+        // Each object at most once: one that cannot be saved stays pinned, and is queued again.
+        for (int left = size(); left > 0; left--) {
+            Pin oldest = takeOldestIfFull();
+            if (oldest == null) {
+                return;
+            }
+            entry = oldest.get();
+            if (entry != null) {
+                save(entry, true, reweigh);
+            }
+        }
+    }
+
+    private void save(ObjectCache.Entry entry, boolean unpins, Consumer<ObjectCache.Entry> reweigh) {
+        CachedObject object = entry.cached();
+        if (object.isPinned()) {
+            boolean wasUnsaved = object.hasUnsavedChanges();
+            long before = ObjectCache.heapBytes(object);
+            object.save(unpins);
+            if (wasUnsaved) {
+                measured(ObjectCache.heapBytes(object) - before);
+            }
+        }
+        reweigh.accept(entry);
+    }
+
+    private synchronized void measured(long growth) {
+        growthBytes = Math.max(growth, growthBytes / 2);
+    }
+
+    private synchronized int size() {
+        return queue.size();
+    }
+
+    private synchronized @Nullable Pin takeSample() {
+        Pin taken = sample;
+        sample = null;
+        return taken;
+    }
+
+    private synchronized @Nullable Pin takeOldestIfFull() {
+        if (isFull()) {
+            for (Pin each : queue) {
+                if (!each.isInUse()) {
+                    remove(each);
+                    return each;
+                }
+            }
+        }
+        return null;
+    }
+}
