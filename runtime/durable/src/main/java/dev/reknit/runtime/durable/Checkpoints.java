@@ -75,7 +75,10 @@ public final class Checkpoints {
                 Objects.requireNonNull(keyed(type).get(Objects.requireNonNull(key, "key"), untyped(factory), true)));
     }
 
-    /** As {@link #get(Class, Object)}, but creates nothing: the result is empty unless the object is saved or live. */
+    /**
+     * As {@link #get(Class, Object)}, but creates nothing. An object exists from its first change on, for this method
+     * as for {@link #keys(Class)}. A transaction also finds the new objects that it has locked.
+     */
     public static <T> Optional<T> find(Class<T> type, Object key) {
         return Optional.ofNullable(type.cast(keyed(type).get(Objects.requireNonNull(key, "key"), null, false)));
     }
@@ -105,15 +108,16 @@ public final class Checkpoints {
      * erases its bytes at once. Calls that change the removed object throw {@link IllegalStateException}, and the next
      * {@link #get} creates a new one. Its undelivered {@link Outbox} messages are discarded.
      *
+     * <p>Within an {@link dev.reknit.Atomic} call, the removal is part of the transaction. The object is loaded as by
+     * {@link #find(Class, Object)}, and locked. For the rest of the call {@code find} is empty, and {@code get} throws.
+     *
      * @return whether the object existed
-     * @throws IllegalStateException if called within a checkpointed call
+     * @throws IllegalStateException if called within a checkpointed call that is not atomic, or within an atomic call
+     *     if the store is shared or replicated
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be written
      */
     public static boolean remove(Class<?> type, Object key) {
-        CheckpointWriter.checkOutsideCalls();
-        Identity identity = keyed(type).identity(Objects.requireNonNull(key, "key"));
-        DurableClass durable = DurableGate.type(type);
-        return home(durable).remove(durable, identity);
+        return keyed(type).remove(Objects.requireNonNull(key, "key"));
     }
 
     /**

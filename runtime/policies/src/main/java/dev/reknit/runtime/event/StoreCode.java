@@ -56,6 +56,11 @@ public enum StoreCode implements Condition {
     DATABASE_LEASE_LOST(ERROR, "store taken over by another process", "holder", ""),
     DATABASE_LEASE_RENEWAL_FAILED(WARN, "store lease not renewed, another process may take over", "failure", ""),
     STORE_URL_IGNORED(WARN, "url ignored, the store uses a local folder", "store setting", "set the property to jdbc"),
+    STORE_SETTINGS_UNUSED(
+            WARN,
+            "settings for a store that nothing has used",
+            "settings stores",
+            "correct the name in the settings, or in @Checkpointed(store)"),
     STORE_CLOSE_FAILED(WARN, "store could not be closed cleanly", "failure", ""),
     STORE_SHUTDOWN_TASK_FAILED(ERROR, "shutdown task of a store failed", "failure", ""),
     COMPACTION_FAILED(ERROR, "compaction failed, the journal keeps growing", "store failure", ""),

@@ -42,6 +42,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             "needs reknit-shipping. Add it to the dependencies, and keep its classes if a tool shrinks the jar";
 
     private final Environment environment;
+    private final UnusedSettings unusedSettings;
     private final Map<String, Store> open = new LinkedHashMap<>();
     private final Map<String, Optional<SharedStore>> shared = new HashMap<>();
     private final Map<String, OnFailure> sharedOnFailure = new ConcurrentHashMap<>();
@@ -59,6 +60,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     private Stores(Environment environment) {
         this.environment = environment;
+        this.unusedSettings = new UnusedSettings(environment);
     }
 
     /** The stores of an environment. */
@@ -311,7 +313,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
                     + "Reknit.shutdown(). Bind it again, or shut down after the last use of its objects.");
         }
         environment.configuration().checkReadable("store " + name, loader);
-        return settings(name, providers, loader);
+        StoreSettings settings = settings(name, providers, loader);
+        if (redirection == null) {
+            unusedSettings.opening(name, loader);
+        }
+        return settings;
     }
 
     private StoreSettings settings(String name, Map<String, StoreProvider> providers, @Nullable ClassLoader loader) {
@@ -329,6 +335,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     private Configuration configuration(String name, @Nullable ClassLoader loader) {
+        unusedSettings.used(name);
         Configuration configured = environment.configuration();
         Function<StoreSettings, @Nullable Path> folders = redirection;
         Path folder =
@@ -439,6 +446,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     /** Closes all stores, even if some fail to close. A later request for a name reopens its store. */
     @Override
     public void close() {
+        unusedSettings.report();
         for (Runnable each : tasks(beforeClosing)) {
             attempt(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "stores", each);
         }
@@ -470,6 +478,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @hidden Internal; not part of the API.
      */
     public void end() {
+        unusedSettings.report();
         for (Runnable each : tasks(atEnd)) {
             attempt(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "stores", each);
         }

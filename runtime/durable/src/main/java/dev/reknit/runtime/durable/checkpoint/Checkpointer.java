@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.checkpoint;
 
+import dev.reknit.FaultToleranceException;
 import dev.reknit.runtime.durable.changes.ChangeListener;
 import dev.reknit.runtime.durable.commit.CallJournal;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
@@ -34,6 +35,8 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
 
     /** Whether a call has changed the object since it was recovered. Written with its lock held. */
     private boolean used;
+
+    private volatile Runnable useListener = () -> {};
 
     /**
      * Creates the checkpointer and the journal of an object.
@@ -101,6 +104,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
             } else {
                 triggers.changed();
             }
+            useListener.run();
         } catch (Throwable failure) {
             object.store().failed(object, failure);
         }
@@ -109,6 +113,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
     @Override
     public void partWatched() {
         pin.partWatched();
+        useListener.run();
     }
 
     @Override
@@ -207,6 +212,42 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
     /** Saves the changes that pin the object, and waits for that; returns whether it can now be garbage collected. */
     public boolean unpin() {
         return pin.saveNow();
+    }
+
+    /** Sets a listener for each change, and for each untracked part that is handed out. */
+    public void onUse(Runnable listener) {
+        useListener = listener;
+    }
+
+    /** Returns whether the pin, a timer or a requested checkpoint keeps the object reachable. */
+    public boolean retainsObject() {
+        return pin.isPinned() || triggers.isScheduled() || isRequested();
+    }
+
+    /**
+     * Saves the changes before their timers expire, because memory is short. Does nothing while a call is running on the
+     * object. A failure is reported, and leaves the object pinned.
+     *
+     * @param endsComparisons whether the parts that were handed out are compared for the last time
+     */
+    public void saveEarly(boolean endsComparisons) {
+        if (!object.saves()
+                || object.lock().isLocked() && !isRequested()
+                || object.store().writer().isThisThread()) {
+            return;
+        }
+        boolean wasWatched = endsComparisons && pin.cancelComparisons();
+        if (tryLogNow()) {
+            return;
+        }
+        try {
+            CheckpointWriter.join(request(CheckpointReason.RELEASED, false));
+            pin.saved();
+        } catch (FaultToleranceException | IllegalStateException unsaved) {
+            if (wasWatched) {
+                pin.partWatched();
+            }
+        }
     }
 
     /** Cancels all timers, and unpins the object, which is not saved from now on. */

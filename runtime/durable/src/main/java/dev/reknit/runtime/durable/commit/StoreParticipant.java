@@ -7,6 +7,7 @@ import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.LogParticipant;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.ObjectLog;
@@ -125,11 +126,12 @@ final class StoreParticipant implements LogParticipant {
             store.store().checkAvailable();
             commit.verify(unit);
             objects.forEach(each -> each.calls().referred().save(true));
-            if (stores.isEmpty()) {
+            if (stores.isEmpty() && !removesAny()) {
                 position = commit.append(0, CommitRecord.labelOf(unit.toString()), Commit.NONE);
             } else {
+                List<UnitRecord.Part> parts = commit.spill();
                 append(new UnitRecord(
-                        kind, unit.id(), System.currentTimeMillis(), unit.toString(), stores, commit.spill()));
+                        kind, unit.id(), System.currentTimeMillis(), unit.toString(), stores, parts, removed()));
             }
         } catch (StoreException unwritten) {
             throw notMade(unit, unwritten);
@@ -146,6 +148,23 @@ final class StoreParticipant implements LogParticipant {
                 throw UnitChanges.shared(unit, part, other.object(), journal.object());
             }
         });
+    }
+
+    private boolean removesAny() {
+        for (int i = 0; i < objects.size(); i++) {
+            if (objects.get(i).calls().object().isRemovedInUnit()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private List<Long> removed() {
+        return objects.stream()
+                .map(each -> each.calls().object())
+                .filter(ObjectContext::isRemovedInUnit)
+                .map(each -> each.log().number())
+                .toList();
     }
 
     private void append(UnitRecord record) {

@@ -67,6 +67,7 @@ public final class UnitChanges implements ChangedObjects {
         log.changedSince(0, found);
         found.addUntracked();
         found.addAudited();
+        found.addRemoved();
         found.addConstructed();
         for (CommitTarget each : found.targets) {
             if (found.changed.contains(each.calls())) {
@@ -132,6 +133,15 @@ public final class UnitChanges implements ChangedObjects {
             if (each.unsaved().isAlwaysAudited()
                     && each.object().saves()
                     && !each.object().store().isOfOneObject()) {
+                report(each, any -> {});
+            }
+        }
+    }
+
+    /** A removed object takes part in the commit, so that the journal names it. */
+    private void addRemoved() {
+        for (CallJournal each : locked) {
+            if (each.object().isRemovedInUnit()) {
                 report(each, any -> {});
             }
         }

@@ -28,7 +28,7 @@ public final class StoreContext {
     private final Monitoring monitoring;
     private final boolean ofOneObject;
     private final FailureHistory failureHistory;
-    private final Set<Object> pins = ConcurrentHashMap.newKeySet();
+    private final Map<ObjectContext, Object> pins = new ConcurrentHashMap<>();
     private final AtomicBoolean failureReported = new AtomicBoolean();
 
     private volatile List<StoreExtension> extensions = List.of();
@@ -108,8 +108,8 @@ public final class StoreContext {
         return contents.has(identity) || !contents.resolver().aliases(identity).isEmpty();
     }
 
-    /** Returns the set that keeps objects with unsaved changes reachable. */
-    public Set<Object> pins() {
+    /** Returns the objects that may have unsaved changes, each with a reference that keeps it reachable. */
+    public Map<ObjectContext, Object> pins() {
         return pins;
     }
 

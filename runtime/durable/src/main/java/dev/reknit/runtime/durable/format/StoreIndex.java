@@ -165,6 +165,18 @@ public final class StoreIndex {
                 || packed(identity) != null;
     }
 
+    /** As {@link #has}, but false for an object whose first change was declared, and then never committed. */
+    public boolean hasState(Identity identity) {
+        LoggedObject logged = log.find(log.numberOf(identity.name(), identity.key()));
+        if ((logged != null && (logged.lastCheckpoint() != 0 || logged.entries() > 0))
+                || !files.of(identity).isEmpty()
+                || directory.find(identity) != null) {
+            return true;
+        }
+        PackedObject packed = packed(identity);
+        return packed != null ? !packed.isOnlyDeclared() : logged != null && !logged.isWhole();
+    }
+
     /** Returns the sources of an object's state, which are valid while the packs are leased. */
     public ObjectSource source(Identity identity, Packs packs) {
         return source(identity, packs, packs::entry, access == null ? null : access.log());
@@ -197,7 +209,8 @@ public final class StoreIndex {
                     each = cursor.next()) {
                 if (!each.isTombstone()
                         && !isRemoved(each.identity(), lease.packs())
-                        && !each.identity().equals(previous)) {
+                        && !each.identity().equals(previous)
+                        && !Objects.requireNonNull(each.decode()).isOnlyDeclared()) {
                     found.add(each.identity());
                     count++;
                 }
@@ -231,10 +244,22 @@ public final class StoreIndex {
 
     private NavigableSet<Identity> outsidePacks(Identity previous, int limit) {
         NavigableSet<Identity> found = new TreeSet<>(Identity.ORDER);
-        log.after(previous.inLog(), limit).forEach(each -> found.add(Identity.of(each)));
+        List<LogIndex.Named> page = log.after(previous.inLog(), limit);
+        while (!page.isEmpty()) {
+            page.stream().map(Identity::of).filter(this::mayHaveState).forEach(found::add);
+            page = found.size() < limit ? log.after(page.get(page.size() - 1), limit) : List.of();
+        }
         found.addAll(files.owners());
         found.addAll(directory.all().keySet());
         return found;
+    }
+
+    private boolean mayHaveState(Identity identity) {
+        try {
+            return hasState(identity);
+        } catch (StoreCorruptException damagedBlock) {
+            return true;
+        }
     }
 
     /** Returns the names of the classes that have saved objects. */

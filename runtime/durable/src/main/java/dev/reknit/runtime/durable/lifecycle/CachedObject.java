@@ -15,6 +15,36 @@ public interface CachedObject {
     /** The object was requested again, with a factory. */
     default void requested(Object key, Function<Object, ?> factory) {}
 
+    /** Returns whether the object counts as existing although the store may not have it yet. */
+    default boolean isBeingSaved() {
+        return false;
+    }
+
+    /** Returns whether the transaction of this thread has removed the object. */
+    default boolean isRemovedByThisThread() {
+        return false;
+    }
+
+    /** Sets the listener for each change, and for each untracked part that is handed out. It must not block. */
+    default void onUse(Runnable listener) {}
+
+    /** Returns whether the runtime keeps the object reachable, until it is saved or compared. */
+    default boolean isPinned() {
+        return false;
+    }
+
+    /** Returns whether the object has changes that {@link #stateBytes} does not include. */
+    default boolean hasUnsavedChanges() {
+        return false;
+    }
+
+    /**
+     * Saves the changes now, unless a call is running on the object. May wait, and does not throw.
+     *
+     * @param unpins whether to stop waiting for writes to the parts that were handed out
+     */
+    default void save(boolean unpins) {}
+
     /** The cache drops its reference to the object. */
     default void evicted() {}
 }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.Durability;
 import dev.reknit.Recover;
 import dev.reknit.runtime.Environment;
@@ -23,7 +24,9 @@ import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.metrics.StoreMeters;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
@@ -37,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +70,9 @@ public final class DurableStore {
     private final UnclaimedNames unclaimed;
 
     private final CheckpointWriter writer;
+    /** Keeps the objects reachable whose removals are pending, so that their identities stay claimed. */
+    private final Map<DurableObject, Object> awaitingTombstones = new ConcurrentHashMap<>();
+
     private final AtomicInteger users = new AtomicInteger();
 
     /** How long it took to look who is in it. */
@@ -148,6 +155,7 @@ public final class DurableStore {
         Stores stores = Stores.of(context.environment());
         units.settle(other ->
                 stores.openIfExists(other, loader) ? others.open(other, loader).context() : null);
+        completeRemovals();
     }
 
     /** Lets the extensions delay a thread that is about to add an object or a tombstone to the index. */
@@ -301,6 +309,50 @@ public final class DurableStore {
     private void reportMissing(MissingCheckpoint missing) {
         StoreCorruptException why = new StoreCorruptException(store.toString(), missing.flaw());
         environment.publish(new CheckpointEvent.Damaged(name, missing.newest(), missing.number(), why));
+    }
+
+    void awaitsTombstone(DurableObject removed) {
+        Object self = removed.context().front();
+        if (self != null) {
+            awaitingTombstones.put(removed, self);
+        }
+        if (UndoLog.isOutside()) { // The transaction was in doubt, and its thread has moved on.
+            IoThread.executor().execute(this::tryCompleteRemovals);
+        }
+    }
+
+    /**
+     * Appends the tombstones of the objects whose removals transactions have committed. The record of the commit is the
+     * decision, so a crash before the tombstone leaves this to the next opening.
+     */
+    private void completeRemovals() {
+        pendingRemovals().forEach(this::completeRemovalOf);
+    }
+
+    /** After a failure, the next request for the object or for the keys tries again. */
+    void tryCompleteRemovals() {
+        try {
+            completeRemovals();
+        } catch (StoreException | CheckpointDeadlockException postponed) {
+            // The transaction has committed, and the store reports its own failure.
+        }
+    }
+
+    void completeRemovalOf(Identity identity) {
+        if (!store.isStandby() && isRemovalPending(identity)) {
+            new Removal(this, List.of(identity)).complete();
+            awaitingTombstones
+                    .keySet()
+                    .removeIf(each -> !index.isRemovalPending(each.log().number()));
+        }
+    }
+
+    boolean isRemovalPending(Identity identity) {
+        return pendingRemovals().contains(identity);
+    }
+
+    private List<Identity> pendingRemovals() {
+        return index.pendingRemovals().stream().map(Identity::of).toList();
     }
 
     /** Deletes obsolete files, and completes the erasures that were interrupted. */

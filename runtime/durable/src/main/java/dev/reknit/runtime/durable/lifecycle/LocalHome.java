@@ -1,8 +1,13 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.ObjectState;
+import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +27,7 @@ public final class LocalHome extends StoreHome {
 
     @Override
     public @Nullable Identity admit(NewObject object) {
+        store.completeRemovalOf(object.identity());
         store.throttle();
         return store.admit(assembly.assemble(object, store), object, store.claims()::claim);
     }
@@ -33,12 +39,28 @@ public final class LocalHome extends StoreHome {
 
     @Override
     public boolean exists(DurableClass type, Identity identity) {
-        return type.identities(identity.key()).stream().anyMatch(store.contents()::has);
+        return type.identities(identity.key()).stream().anyMatch(store.contents()::hasState);
     }
 
     @Override
     public List<String> keys(DurableClass type, @Nullable String after, int limit) {
-        return type.page(after, limit, from -> store.contents().keysAfter(from, limit));
+        if (UndoLog.isOutside()) {
+            store.tryCompleteRemovals();
+        }
+        // First, since an object is unpinned only after the index has it.
+        List<String> unsaved = store.context().pins().keySet().stream()
+                .filter(each -> each.identity().name().equals(type.name()) && each.hasChangesToSave())
+                .map(each -> Objects.requireNonNull(each.identity().key()))
+                .filter(each -> after == null || each.compareTo(after) > 0)
+                .toList();
+        List<String> saved = type.page(after, limit, from -> store.contents().keysAfter(from, limit));
+        return unsaved.isEmpty()
+                ? saved
+                : Stream.concat(unsaved.stream(), saved.stream())
+                        .sorted()
+                        .distinct()
+                        .limit(limit)
+                        .toList();
     }
 
     @Override
@@ -57,6 +79,20 @@ public final class LocalHome extends StoreHome {
     @Override
     public boolean remove(DurableClass type, Identity identity) {
         return new Removal(store, type.identities(identity.key())).run();
+    }
+
+    @Override
+    public boolean removeInUnit(Identity identity, AtomicUnit unit, Supplier<@Nullable Object> find) {
+        for (Object object = find.get(); object != null; object = find.get()) {
+            unit.lock(object, unit.site());
+            DurableObject durable = Objects.requireNonNull(DurableObject.of(object));
+            if (durable.context().state() != ObjectState.CLOSED || store.isClosed()) {
+                RemovalUndo.note(Objects.requireNonNull(UndoLog.current()), durable);
+                return true;
+            }
+            // Another thread has removed it while this one waited for the lock.
+        }
+        return false;
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.pack;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.encoding.GraphMerge;
 import dev.reknit.runtime.encoding.RecordSink;
+import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Snapshot;
 import java.nio.ByteBuffer;
@@ -81,6 +82,13 @@ public record PackedObject(
     /** Returns whether recovery needs no checkpoint file. */
     public boolean isSelfContained() {
         return image != null || (!records.isEmpty() && records.get(0).position == number);
+    }
+
+    /** Returns whether the entry has the creation of the object, and no change. */
+    public boolean isOnlyDeclared() {
+        return image == null
+                && isSelfContained()
+                && records.stream().allMatch(each -> each.type == RecordType.DECLARATION);
     }
 
     /** Passes on the carried records after a position. */

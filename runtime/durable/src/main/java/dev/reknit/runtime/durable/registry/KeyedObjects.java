@@ -1,6 +1,9 @@
 package dev.reknit.runtime.durable.registry;
 
+import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.KeyConstructors;
 import dev.reknit.runtime.durable.lifecycle.Activation;
@@ -10,6 +13,7 @@ import dev.reknit.runtime.durable.lifecycle.ObjectHome;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.durable.outbox.OutboxSweep;
 import dev.reknit.runtime.journal.JournalOwner;
+import dev.reknit.runtime.state.UndoLog;
 import java.lang.reflect.Constructor;
 import java.util.Map;
 import java.util.Objects;
@@ -60,7 +64,7 @@ public final class KeyedObjects {
         return registered != null;
     }
 
-    /** Returns the object with a key; null if there is none, unless it {@code creates} one. */
+    /** Returns the object with a key. Unless it {@code creates} one, returns null for an object that was never changed. */
     public @Nullable Object get(Object key, @Nullable Function<Object, ?> factory, boolean creates) {
         if (replicated && !creates) { // Another member may have removed a cached object.
             return durables.home(type).exists(type, identity(key)) ? get(key, factory, true) : null;
@@ -72,7 +76,7 @@ public final class KeyedObjects {
                 if (factory != null) {
                     entry.cached().requested(key, factory);
                 }
-                return entry.cached().object();
+                return visible(entry, key, creates);
             }
             if (entry != null) {
                 cache.remove(entry);
@@ -82,17 +86,49 @@ public final class KeyedObjects {
             Activation other = loading.putIfAbsent(identity, own);
             if (other == null) {
                 try {
-                    return load(own, identity, key, factory, creates);
+                    entry = load(own, identity, key, factory, creates);
                 } finally {
                     loading.remove(identity);
                     own.end();
                 }
+                cache.maintainIfDue();
+                return entry == null ? null : visible(entry, key, creates);
             }
             if (other.isOfThisThread()) {
                 return beingLoaded(identity);
             }
             other.await();
         }
+    }
+
+    private @Nullable Object visible(ObjectCache.Entry entry, Object key, boolean creates) {
+        CachedObject object = entry.cached();
+        if (object.isRemovedByThisThread()) {
+            if (creates) {
+                throw new RefusedCallException(identity(key) + " was removed by the running transaction."
+                        + " Get it again after the commit, or reset its fields instead of removing it");
+            }
+            return null;
+        }
+        if (!creates && !entry.isStored() && !object.isBeingSaved()) {
+            if (!durables.home(type).exists(type, identity(key))) {
+                return null;
+            }
+            entry.stored();
+        }
+        return object.object();
+    }
+
+    /** Removes an object, at once or with the transaction of this thread; returns whether it existed. */
+    public boolean remove(Object key) {
+        AtomicUnit unit = UndoLog.current() == null ? null : AtomicUnit.current();
+        if (unit == null) {
+            CheckpointWriter.checkOutsideCalls();
+        }
+        ObjectHome home = durables.home(type);
+        return unit == null
+                ? home.remove(type, identity(key))
+                : home.removeInUnit(identity(key), unit, () -> get(key, null, false));
     }
 
     /** Returns the identity for a key or its text. */
@@ -127,7 +163,7 @@ public final class KeyedObjects {
         return object;
     }
 
-    private @Nullable Object load(
+    private ObjectCache.@Nullable Entry load(
             Activation activation,
             Identity identity,
             Object key,
@@ -152,8 +188,9 @@ public final class KeyedObjects {
                     + Objects.toString(JournalOwner.of(object), "an object that is not durable")
                     + ". Construct that class, and assign the key to its @Key field unchanged");
         }
-        cache.add(new ObjectCache.Entry(cached, key, adopted));
-        return object;
+        ObjectCache.Entry entry = new ObjectCache.Entry(cached, key, adopted);
+        cache.add(entry);
+        return entry;
     }
 
     /** Starts delivering the outbox messages of passive objects, as soon as it is known how to construct them. */
