@@ -1,6 +1,7 @@
 package dev.reknit.cli.command;
 
 import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.inspect.Findings;
 import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.cli.location.StoreArguments;
@@ -71,7 +72,13 @@ public final class CopyCommand implements Callable<Integer> {
             }
         }
         tell(found.verification());
-        return 0;
+        if (found.unknown() == null) {
+            return 0;
+        }
+        spec.commandLine()
+                .getErr()
+                .println("The checksums of the copy are right, but its objects were not checked. " + found.unknown());
+        return ExitCode.FOUND;
     }
 
     /** Copies and verifies; leaves no file if that fails. */

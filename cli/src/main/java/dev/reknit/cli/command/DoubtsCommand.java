@@ -15,6 +15,7 @@ import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.LogSettings;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -78,7 +79,10 @@ public final class DoubtsCommand implements Callable<Integer> {
         if (answer != null) {
             end(answer, out);
         }
-        List<UnitRecord> doubts = inDoubt(arguments.view());
+        List<UnitRecord> doubts;
+        try (StoreView view = arguments.view()) {
+            doubts = inDoubt(view);
+        }
         if (json) {
             out.println(Json.of(
                     Map.of("doubts", doubts.stream().map(DoubtsCommand::asMap).toList())));

@@ -1,38 +1,26 @@
 package dev.reknit.cli.command;
 
-import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.inspect.Findings;
-import dev.reknit.cli.inspect.Holdings;
-import dev.reknit.cli.location.GivenKeys;
 import dev.reknit.cli.location.RepositoryArguments;
 import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.location.StorePlace;
 import dev.reknit.cli.render.FindingsReport;
 import dev.reknit.cli.repair.GoodCopies;
-import dev.reknit.cli.repair.Losses;
-import dev.reknit.cli.repair.PackRepair;
-import dev.reknit.cli.repair.PendingRemovals;
+import dev.reknit.cli.repair.RepairPlan;
+import dev.reknit.cli.repair.StoreRepair;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.LostObjects;
-import dev.reknit.runtime.durable.format.PackSalvage;
 import dev.reknit.runtime.store.Folder;
-import dev.reknit.runtime.store.FolderStore;
-import dev.reknit.runtime.store.FolderStoreSettings;
-import dev.reknit.runtime.store.LogSettings;
-import dev.reknit.runtime.store.Repair;
-import dev.reknit.runtime.store.StoreView;
-import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.internal.StagedFolder;
 import dev.reknit.runtime.view.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -50,12 +38,12 @@ import picocli.CommandLine.Spec;
         name = "repair",
         mixinStandardHelpOptions = true,
         description = {
-            "Repairs a damaged store, discarding as little as possible. Prints its plan, and asks for"
-                    + " confirmation.",
-            "Nothing is deleted: discarded files stay in the folder as *.damaged. The store must not be in use.",
-            "With --from, damaged files are first restored from backups. In a backup repository, damaged"
-                    + " chunks are quarantined, so that the next backup stores them again.",
-            "Objects with no remaining data are reset; finding them in an encrypted store requires its keys."
+            "Repairs a damaged store. Prints its plan, and asks for confirmation.",
+            "With --from, it restores the last good copy and continues it with the store's own journal."
+                    + " Without, it keeps all intact data, and names the losses. Exits with 1 if data is lost.",
+            "Replaced files stay in the folder as *.damaged. The store must not be in use, and an encrypted one"
+                    + " needs its keys.",
+            "In a backup repository, damaged chunks are quarantined, so that the next backup stores them again."
         })
 public final class RepairCommand implements Callable<Integer> {
     @Spec
@@ -72,26 +60,19 @@ public final class RepairCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "TARGET",
-            description = "A repository with backups of the store, to repair it from.")
+            description = "A repository with backups of the store, or the site that it is shipped to.")
     private @Nullable BackupTarget backups;
 
     @Option(
-            names = "--keep-older",
-            description = "Keeps older states of the objects in a damaged or missing pack. Removed objects may return.")
+            names = "--discard-older",
+            description = "Discards the objects of a lost part of a pack, instead of keeping their older states.")
+    private boolean discardsOlder;
+
+    @Option(names = "--keep-older", description = "The default; the opposite of --discard-older.")
     private boolean keepsOlder;
 
     @Option(names = "--json", description = "Prints one JSON object; never prompts, and changes nothing without --yes.")
     private boolean json;
-
-    private final LogSettings log;
-
-    RepairCommand() {
-        this(LogSettings.DEFAULTS);
-    }
-
-    RepairCommand(LogSettings log) {
-        this.log = log;
-    }
 
     @Override
     public Integer call() throws IOException {
@@ -108,48 +89,71 @@ public final class RepairCommand implements Callable<Integer> {
     }
 
     /** Repairs the store in a locked folder, and returns the exit code. */
-    int repairStore(Folder locked) throws IOException {
-        PendingRemovals pending = new PendingRemovals(locked, settings());
-        Folder folder = pending.store();
+    int repairStore(Folder folder) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
-        if (backups != null) {
-            mend(folder, backups, out);
+        if (StagedFolder.isInterrupted(folder)) {
+            return finishInterrupted(folder, out);
         }
         Findings before = Findings.of(folder, arguments.keys());
-        Verification found = before.verification();
-        boolean isInterrupted = pending.exist();
-        Work work = before.isDamaged() || isInterrupted
-                ? plan(folder, found, pending)
-                : new Work(null, null, List.of(), Map.of());
-        Repair.Plan plan = work.plan;
-        List<String> losses = work.losses;
-        if (!json && isInterrupted) {
-            out.println("An earlier repair was interrupted. The store does not open until it is finished.");
-        }
-        if (!json && (before.isDamaged() || !isInterrupted)) {
+        Map<String, Object> facts = new LinkedHashMap<>(Map.of("before", FindingsReport.asMap(before)));
+        facts.put("lost", List.of());
+        if (!json) {
             FindingsReport.print(before, arguments.place(), out);
         }
-        if (!json && plan != null) {
-            print(found, plan, work, out);
-        }
-        boolean repairing = plan != null && (yes || !json && isWanted(out));
-        Repair.Report report = repairing ? repair(folder, work, pending) : null;
-        boolean isWhole = report == null ? plan == null : !report.after().isDamaged();
-        Findings after = report == null ? before : Findings.of(folder, arguments.keys());
-        List<Identity> lost = isWhole ? after.lost() : List.of();
+        int code = before.isDamaged() ? repairDamaged(folder, facts, out) : before.exitCode();
         if (json) {
-            out.println(Json.of(asMap(found, plan, losses, report, lost)));
-        } else if (report != null) {
-            print(report, out);
+            out.println(Json.of(facts));
         }
-        if (!isWhole || lost.isEmpty() && after.missing().isEmpty()) {
-            return isWhole && after.gaps().isEmpty() ? 0 : ExitCode.FOUND;
+        return code;
+    }
+
+    private int repairDamaged(Folder folder, Map<String, Object> facts, PrintWriter out) throws IOException {
+        try (GoodCopies copies = GoodCopies.open(backups, folder, arguments.keys())) {
+            StoreRepair repair = new StoreRepair(folder, copies, arguments.keys(), discardsOlder && !keepsOlder);
+            RepairPlan plan = yes ? repair.stage(folder) : repair.preview();
+            facts.put("plan", plan.asMap());
+            facts.put("lost", plan.lost().stream().map(Identity::toString).toList());
+            if (!json) {
+                plan.print(out);
+            }
+            if (!yes && (json || !isAnswered("Repair it? [y/N] ", out))) {
+                return ExitCode.FOUND;
+            }
+            plan = yes ? plan : repair.stage(folder);
+            List<String> setAside = plan.staged().commit();
+            facts.put("after", FindingsReport.asMap(plan.after()));
+            facts.put("setAside", setAside);
+            if (!json) {
+                printResult(plan, setAside, out);
+            }
+            return plan.isLossless() ? 0 : ExitCode.FOUND;
         }
-        boolean isGivenUp = yes || !json && isWanted(after, out);
-        if (isGivenUp) {
-            giveUp(folder, lost);
+    }
+
+    private static void printResult(RepairPlan plan, List<String> setAside, PrintWriter out) {
+        setAside.forEach(each -> out.println("set aside: " + each));
+        String result = plan.after().isDamaged()
+                ? "Not all could be repaired"
+                : plan.isLossless() ? "Repaired without loss" : "Repaired, with the losses above";
+        out.println(result + ": " + FindingsReport.summary(plan.after().verification()) + ".");
+        plan.after().damage().forEach(each -> out.println("DAMAGED  " + each));
+    }
+
+    /** The plan of that repair is gone, so its losses are unknown, and the exit code is 1. */
+    private int finishInterrupted(Folder folder, PrintWriter out) throws IOException {
+        if (!json) {
+            out.println("An earlier repair was interrupted. The store does not open until it is finished.");
         }
-        return isGivenUp && after.gaps().isEmpty() ? 0 : ExitCode.FOUND;
+        boolean finishes = yes || (!json && isAnswered("Finish it? [y/N] ", out));
+        if (finishes) {
+            StagedFolder.finishInterrupted(folder);
+        }
+        if (json) {
+            out.println(Json.of(Map.of("interrupted", true, "finished", finishes)));
+        } else if (finishes) {
+            out.println("Finished, with any losses that its plan has named.");
+        }
+        return ExitCode.FOUND;
     }
 
     private int repairedBackups(BackupTarget folder, PrintWriter out) {
@@ -170,167 +174,11 @@ public final class RepairCommand implements Callable<Integer> {
         }
     }
 
-    /** Takes what is whole in backups. What else is missing may show only when the log can be read again. */
-    private void mend(Folder folder, BackupTarget from, PrintWriter out) throws IOException {
-        try (BackupRepository repository = RepositoryArguments.look(from, arguments.keys())) {
-            boolean isMended = true;
-            while (isMended) {
-                Findings findings = Findings.of(folder, arguments.keys());
-                Map<String, Long> found = GoodCopies.in(repository, folder, findings, false);
-                if (!json) {
-                    found.forEach((file, backup) -> out.println(file + " is intact in backup " + backup));
-                }
-                isMended = !found.isEmpty() && (yes || !json && isAnswered("Restore it from there? [y/N] ", out));
-                if (isMended) {
-                    Map<String, Long> unused = GoodCopies.in(repository, folder, findings, true);
-                }
-            }
-        }
-    }
-
-    /** Has the store miss nothing any more. */
-    private void giveUp(Folder folder, List<Identity> lost) {
-        try (FolderStore store = FolderStore.open(folder, settings())) {
-            LostObjects.giveUp(store, lost);
-        }
-    }
-
-    private FolderStoreSettings settings() {
-        return new FolderStoreSettings(log, arguments.keys(), false);
-    }
-
-    /**
-     * The steps of a repair.
-     *
-     * @param plan null if no file needs a repair
-     * @param packs null if they are intact
-     * @param removed the objects whose tombstones are in a discarded part of the journal
-     */
-    private record Work(
-            Repair.@Nullable Plan plan, @Nullable PackRepair packs, List<String> losses, Map<Identity, Long> removed) {}
-
-    /** An encrypted journal can be repaired, but not read, without its keys. */
-    private Work plan(Folder folder, Verification found, PendingRemovals pending) throws IOException {
-        Map<Identity, Long> removals = pending.read();
-        Repair.Plan plan = found.isDamaged() || pending.exist() ? Repair.plan(folder, found) : null;
-        try (StoreView view = StoreView.of(folder, new GivenKeys(arguments.keys()))) {
-            Holdings holdings = Holdings.of(view);
-            PackRepair packs = PackSalvage.isNeeded(holdings.index(), found.snapshots())
-                    ? new PackRepair(holdings.index(), keepsOlder)
-                    : null;
-            plan = packs == null ? plan : packs.plan(folder, found);
-            if (plan == null) {
-                return new Work(null, null, List.of(), Map.of());
-            }
-            Losses losses = new Losses(view, holdings, found, plan, removals);
-            List<String> sentences = new ArrayList<>(packs == null ? List.of() : packs.losses());
-            sentences.addAll(losses.sentences());
-            return new Work(plan, packs, sentences, losses.removed());
-        } catch (CannotException noKeys) {
-            if (!removals.isEmpty()) {
-                throw noKeys;
-            }
-            String remedy = " without the keys: --key-file FILE or --key-variable NAME";
-            if (found.flaws().stream().anyMatch(each -> each.file().endsWith(".snapshot"))) {
-                throw new CannotException(
-                        "Nothing was changed: a damaged file may be a pack of many objects, which cannot be salvaged"
-                                + remedy);
-            }
-            return new Work(plan, null, List.of("the losses of each object cannot be determined" + remedy), Map.of());
-        }
-    }
-
-    private Repair.Report repair(Folder folder, Work work, PendingRemovals pending) throws IOException {
-        if (!work.removed.isEmpty()) {
-            pending.add(work.removed);
-        }
-        Repair.Report report = work.packs == null ? Repair.of(folder) : work.packs.run(folder, settings());
-        if (!work.removed.isEmpty()) {
-            try (FolderStore store = FolderStore.open(folder, settings())) {
-                LostObjects.remove(store, List.copyOf(work.removed.keySet()));
-            }
-        }
-        pending.clear();
-        return report;
-    }
-
-    private static void print(Verification found, Repair.Plan plan, Work work, PrintWriter out) {
-        List<String> losses = work.losses;
-        out.println("Repairing it means:");
-        if (work.packs != null) {
-            out.println("- the intact blocks of the packs are written to a new pack, with a new index");
-        }
-        plan.files().forEach(each -> out.println("- " + each + " is discarded; a copy stays as " + each + ".damaged"));
-        if (plan.last() < plan.first()) {
-            out.println("- the journal restarts at position " + plan.first() + ", and all its entries are discarded");
-        } else if (plan.files().stream().anyMatch(each -> each.endsWith(".log"))) {
-            out.println("- the journal goes from position " + plan.first() + " to " + plan.last()
-                    + ", and its other entries are lost");
-        }
-        losses.forEach(each -> out.println("- " + each));
-        boolean isUnread = found.flaws().stream().anyMatch(each -> each.file().endsWith(".log"));
-        if (isUnread) {
-            out.println("- calls in the damaged part after position " + found.last()
-                    + " cannot be read; their objects are unknown, but changes contained in checkpoints are kept");
-        } else if (losses.isEmpty()) {
-            out.println("- of the objects that are known, none loses anything");
-        }
-    }
-
-    private static boolean isWanted(Findings left, PrintWriter out) throws IOException {
-        left.lost().forEach(each -> out.println("Nothing is left of the state of " + each + "."));
-        left.missing().forEach(each -> out.println(each.file() + " is missing: " + each.text() + "."));
-        return isAnswered(
-                left.lost().isEmpty()
-                        ? "Continue without it? Otherwise restore the files from a copy. [y/N] "
-                        : "Reset to the initial state? Otherwise restore the files from a copy. [y/N] ",
-                out);
-    }
-
-    private static boolean isWanted(PrintWriter out) throws IOException {
-        return isAnswered("Repair it? [y/N] ", out);
-    }
-
     private static boolean isAnswered(String question, PrintWriter out) throws IOException {
         out.print(question);
         out.flush();
         String answer = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine();
         out.println();
         return answer != null && answer.strip().toLowerCase(Locale.ROOT).startsWith("y");
-    }
-
-    private static void print(Repair.Report report, PrintWriter out) {
-        report.setAside().forEach(each -> out.println("set aside: " + each));
-        Verification after = report.after();
-        int count = after.snapshots().size();
-        out.println((after.isDamaged() ? "Not all could be repaired: " : "Repaired: ") + "the journal ends at position "
-                + after.last() + ", " + (count == 1 ? "1 checkpoint is" : count + " checkpoints are") + " intact.");
-        after.flaws()
-                .forEach(each ->
-                        out.println("DAMAGED  " + each.file() + ", byte " + each.offset() + ": " + each.text()));
-    }
-
-    private static Map<String, Object> asMap(
-            Verification found,
-            Repair.@Nullable Plan plan,
-            List<String> losses,
-            Repair.@Nullable Report report,
-            List<Identity> lost) {
-        Map<String, Object> map = new LinkedHashMap<>();
-        map.put("before", FindingsReport.asMap(found));
-        if (plan != null) {
-            Map<String, Object> planned = new LinkedHashMap<>();
-            planned.put("first", plan.first());
-            planned.put("last", plan.last());
-            planned.put("files", plan.files());
-            planned.put("losses", losses);
-            map.put("plan", planned);
-        }
-        if (report != null) {
-            map.put("after", FindingsReport.asMap(report.after()));
-            map.put("setAside", report.setAside());
-        }
-        map.put("lost", lost.stream().map(Identity::toString).toList());
-        return map;
     }
 }

@@ -8,17 +8,17 @@ import dev.reknit.cli.location.StorePlace;
 import dev.reknit.cli.render.FindingsReport;
 import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.cli.repair.GoodCopies;
+import dev.reknit.cli.repair.RepairPlan;
+import dev.reknit.cli.repair.StoreRepair;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.store.Folder;
-import dev.reknit.runtime.store.ReadOnlyFolder;
 import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Checks every byte of a store, that no checkpoint is missing, and that each object can be"
                     + " recovered. In an encrypted store, the last two checks and tamper detection need its keys.",
-            "Exits with 1 if it is damaged. Changes nothing; the store may be in use. It also verifies a"
+            "Exits with 1 if it is damaged, and with 3 if a check could not be made. Changes nothing; the store may be in use. It also verifies a"
                     + " backup repository."
         })
 public final class VerifyCommand implements Callable<Integer> {
@@ -51,7 +51,7 @@ public final class VerifyCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "TARGET",
-            description = "A repository with backups of the store: shows which files they can repair.")
+            description = "Backups of the store, or its shipped site: shows the plan of a repair from there.")
     private @Nullable BackupTarget from;
 
     @Option(names = "--json", description = "Prints one JSON object.")
@@ -107,14 +107,17 @@ public final class VerifyCommand implements Callable<Integer> {
             found = again;
         }
         List<String> keys = keysInUse(place);
-        Map<String, Long> mendable = from == null || !found.isDamaged() ? Map.of() : mendable(place, from, found);
+        RepairPlan plan = from == null || !found.isDamaged() ? null : plan(place);
         if (json) {
             Map<String, Object> map = FindingsReport.asMap(found);
             if (!keys.isEmpty()) {
                 map.put("keys", keys);
             }
             if (from != null) {
-                map.put("mendable", mendable);
+                map.put("mendable", plan == null ? Map.of() : plan.restored());
+            }
+            if (plan != null) {
+                map.put("plan", plan.asMap());
             }
             out.println(Json.of(map));
         } else {
@@ -122,36 +125,32 @@ public final class VerifyCommand implements Callable<Integer> {
                 out.println("Keys in use: " + Texts.plain(String.join(", ", keys)));
             }
             FindingsReport.print(found, place, out);
-            mendable.forEach((file, backup) -> out.println(file + " is intact in backup " + backup));
-            if (from != null && found.isDamaged()) {
-                out.println(
-                        mendable.isEmpty()
-                                ? "The backups can repair none of it."
-                                : "To restore these files: reknit repair " + Texts.argument(place.toString())
-                                        + " --from " + Texts.argument(from.toString()));
+            if (plan != null) {
+                plan.print(out);
+                out.println("To do that: reknit repair " + Texts.argument(place.toString()) + " --from "
+                        + Texts.argument("" + from));
             }
         }
-        return found.isDamaged() ? ExitCode.FOUND : 0;
+        return found.exitCode();
     }
 
     private static List<String> keysInUse(StorePlace place) throws IOException {
-        try (Folder folder = place.look()) {
+        try (Folder folder = place.pin()) {
             return StoreLayout.filesByKey(folder).keySet().stream()
                     .filter(each -> !each.isEmpty())
                     .toList();
         }
     }
 
-    private Map<String, Long> mendable(StorePlace place, BackupTarget target, Findings found) throws IOException {
-        Path path = place.pathIfAny();
-        try (Folder folder = path == null ? place.look() : new ReadOnlyFolder(path.toRealPath());
-                BackupRepository backups = RepositoryArguments.look(target, arguments.keys())) {
-            return GoodCopies.in(backups, folder, found, false);
+    private RepairPlan plan(StorePlace place) throws IOException {
+        try (Folder folder = place.pin();
+                GoodCopies copies = GoodCopies.open(from, folder, arguments.keys())) {
+            return new StoreRepair(folder, copies, arguments.keys(), false).preview();
         }
     }
 
     private Findings found(StorePlace place) throws IOException {
-        try (Folder folder = place.look();
+        try (Folder folder = place.pin();
                 WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
             // Its bytes, then its objects.
             return Findings.of(progress.of(folder, 2 * StoreFiles.bytes(folder)), arguments.keys());

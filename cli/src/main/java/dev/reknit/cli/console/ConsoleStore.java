@@ -103,7 +103,7 @@ final class ConsoleStore implements AutoCloseable {
         if (!place.objects().isEmpty()) {
             return List.of();
         }
-        try (Folder folder = place.look()) {
+        try (Folder folder = place.pin()) {
             StoreView view = StoreArguments.view(folder, keys);
             return RunProblems.of(new SavedRuns(view, Holdings.of(view), place), "");
         }
@@ -113,7 +113,7 @@ final class ConsoleStore implements AutoCloseable {
     private Findings confirmedFindings(StorePlace part) throws IOException {
         List<String> previous = List.of();
         for (int attempt = 1; ; attempt++) {
-            try (Folder folder = part.look()) {
+            try (Folder folder = part.pin()) {
                 Findings found = Findings.of(folder, keys);
                 if (!found.isDamaged() || found.damage().equals(previous) || attempt == StoreArguments.LOOKS) {
                     return found;
@@ -263,7 +263,7 @@ final class ConsoleStore implements AutoCloseable {
     private Index index(StorePlace part) {
         if (index == null || !index.place.equals(part)) {
             dropIndex();
-            Folder folder = part.look();
+            Folder folder = part.pin();
             files = folder;
             StoreView view = StoreArguments.view(folder, keys);
             encounteredDamage = StoreArguments.isDamaged(view)

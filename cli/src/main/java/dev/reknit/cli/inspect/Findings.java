@@ -1,6 +1,7 @@
 package dev.reknit.cli.inspect;
 
 import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.location.GivenKeys;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.durable.Identity;
@@ -13,6 +14,7 @@ import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.internal.ForwardingFolder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +38,8 @@ public record Findings(
         @Nullable String unknown) {
     public static Findings of(Folder folder, @Nullable KeyProvider keys) {
         Verification verification = Verification.of(folder, keys);
-        try (StoreView store = StoreView.of(folder, keys == null ? new GivenKeys(null) : keys)) {
+        try (StoreView store =
+                StoreView.of(ForwardingFolder.borrow(folder), keys == null ? new GivenKeys(null) : keys)) {
             LostObjects.Findings found = LostObjects.findings(store);
             StoreIndex damaged = verification.isDamaged() || !found.missing().isEmpty()
                     ? Holdings.of(store).index()
@@ -85,6 +88,11 @@ public record Findings(
 
     public boolean isDamaged() {
         return verification.isDamaged() || !missing.isEmpty() || !lost.isEmpty() || !gaps.isEmpty();
+    }
+
+    /** Returns 0 only if every check was made and found nothing. */
+    public int exitCode() {
+        return isDamaged() ? ExitCode.FOUND : unknown != null ? ExitCode.CANNOT : 0;
     }
 
     /** What is damaged, missing or lost, in words. */

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  */
 public record StrandedCalls(long reach, long calls, List<Long> checkpoints) {
     public static StoreView view(String place, KeyArguments arguments) {
-        return StoreView.of(new StorePlace(place).look(), new GivenKeys(arguments.keys()));
+        return StoreView.of(new StorePlace(place).pin(), new GivenKeys(arguments.keys()));
     }
 
     public static StrandedCalls of(StoreView store, Standby standby, Consumer<LogEvent> shown) {

@@ -45,7 +45,7 @@ public class StoreArguments extends KeyArguments {
     }
 
     public final StoreView view(StorePlace store) {
-        Folder folder = store.look();
+        Folder folder = store.pin();
         warnOfCluster(store);
         return view(folder, keys());
     }

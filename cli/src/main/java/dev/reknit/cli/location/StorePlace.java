@@ -14,6 +14,7 @@ import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.ReadOnlyFolder;
 import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.StoreView;
 import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.RunStoreLocator;
 import java.io.IOException;
@@ -69,6 +70,11 @@ public record StorePlace(Location location) {
     public Folder look() {
         FolderLocator locator = locator();
         return locator == null ? new ReadOnlyFolder(existing()) : locator.look(text());
+    }
+
+    /** As {@link #look}, but the files of a folder stay as they are now until the result is closed. */
+    public Folder pin() {
+        return locator() == null ? StoreView.pin(look()) : look();
     }
 
     /** Returns whether there are files of a store, in whatever state. */

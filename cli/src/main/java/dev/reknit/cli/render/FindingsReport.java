@@ -34,15 +34,16 @@ public final class FindingsReport {
         findings.lost().forEach(each -> out.println("LOST     " + Texts.object(each) + " cannot be recovered"));
         findings.gaps().forEach(each -> out.println("GAP      " + each));
         if (findings.isDamaged()) {
-            out.println("The store is damaged. Restore a backup, or discard the damaged data: reknit repair "
-                    + Texts.argument(place.toString()));
+            out.println(
+                    "The store is damaged. Run: reknit repair " + Texts.argument(place.toString())
+                            + " --from TARGET, with its backups or its shipped site. Without --from, the damaged data is lost.");
+        } else if (findings.unknown() != null) {
+            out.println("The check is incomplete: the checksums are right, but the objects were not checked. "
+                    + findings.unknown());
         } else if (found.flaws().isEmpty()) {
             out.println("Nothing is wrong.");
         } else {
             out.println("The store truncates this when it opens; if it is in use, this may be a write in progress.");
-        }
-        if (findings.unknown() != null && !found.isDamaged()) {
-            out.println("Whether a checkpoint is missing or an object is lost is not known: " + findings.unknown());
         }
     }
 

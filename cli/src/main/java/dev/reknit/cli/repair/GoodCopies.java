@@ -1,46 +1,147 @@
 package dev.reknit.cli.repair;
 
 import dev.reknit.cli.exit.CannotException;
-import dev.reknit.cli.inspect.Findings;
+import dev.reknit.cli.location.RepositoryArguments;
 import dev.reknit.cli.location.StorePlace;
 import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.store.Folder;
-import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.Repair;
+import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Where the damaged files of a store can be had whole. */
-public final class GoodCopies {
-    private GoodCopies() {}
+/** The copies of a store in a repository or at a site, which are found by the store's id, wherever its folder is now. */
+public final class GoodCopies implements AutoCloseable {
+    /** Older backups share most chunks with these, and rarely have anything that they lack. */
+    private static final int MAX_COMPLETE = 3;
 
-    /** The files that backups can mend, each with the number of the one that has it. */
-    public static Map<String, Long> in(BackupRepository backups, Folder store, Findings found, boolean apply)
-            throws IOException {
-        long id = StoreLayout.id(store);
-        List<String> sources = backups.details().stream()
-                .filter(each -> each.backup().isStore() && each.path().equals(store.toString()))
-                .filter(each -> id == 0 || each.storeId() == 0 || each.storeId() == id)
-                .map(each -> each.backup().source())
-                .distinct()
-                .toList();
-        if (sources.isEmpty() || (id == 0 && sources.size() > 1)) {
-            throw new CannotException("There is no backup of " + Texts.plain(store.toString()) + " with its id in "
-                    + backups + ". To list them, run: reknit backups " + Texts.argument(backups.toString()));
+    private final List<Copy> copies = new ArrayList<>();
+    private @Nullable BackupRepository repository;
+
+    /**
+     * One copy.
+     *
+     * @param backup its number; 0 for the shipped store
+     * @param isComplete false for a backup of a store that was already damaged
+     */
+    record Copy(long backup, Folder files, boolean isComplete) {
+        @Override
+        public String toString() {
+            return backup == 0 ? "the shipped store" : "backup " + backup;
         }
-        return backups.mendStore(
-                store,
-                sources.get(sources.size() - 1),
-                found.missing().stream().map(Flaw::file).toList(),
-                apply);
     }
 
-    /** Members of a group mend each other. */
+    private GoodCopies() {}
+
+    /** Opens the copies of a store; there are none if the target is null. */
+    public static GoodCopies open(@Nullable BackupTarget target, Folder store, @Nullable KeyProvider keys)
+            throws IOException {
+        GoodCopies found = new GoodCopies();
+        try {
+            if (target != null) {
+                found.addAll(target, store, keys);
+            }
+            return found;
+        } catch (IOException | RuntimeException e) {
+            found.close();
+            throw e;
+        }
+    }
+
+    private void addAll(BackupTarget target, Folder store, @Nullable KeyProvider keys) throws IOException {
+        Folder shipped = target.readShippedStore();
+        if (shipped != null) {
+            add(new Copy(0, shipped, true), store);
+        }
+        try {
+            repository = RepositoryArguments.look(target, keys);
+            addBackups(repository, store);
+        } catch (CannotException | StoreException noBackups) {
+            if (copies.isEmpty()) {
+                throw noBackups;
+            }
+        }
+        if (copies.isEmpty()) {
+            throw new CannotException("There is no copy of the store in " + Texts.plain(store.toString()) + " in "
+                    + target + ": none has its id and its history. To list the backups, run: reknit backups "
+                    + Texts.argument(target.toString()));
+        }
+    }
+
+    private void addBackups(BackupRepository backups, Folder store) throws IOException {
+        List<BackupRepository.Details> all = candidates(backups, store);
+        for (int i = all.size() - 1;
+                i >= 0 && copies.stream().filter(Copy::isComplete).count() < MAX_COMPLETE;
+                i--) {
+            Backup backup = all.get(i).backup();
+            try {
+                BackupRepository.StoreState state = backups.findStore(backup.source(), backup::equals, backup::equals);
+                if (state != null) {
+                    add(new Copy(backup.number(), state.files(), !backup.hasDamagedStore()), store);
+                }
+            } catch (StoreException damaged) {
+                // An older backup may be readable.
+            }
+        }
+    }
+
+    /** A store without any readable segment has no id. Then its path decides, unless the repository has only one store. */
+    private static List<BackupRepository.Details> candidates(BackupRepository backups, Folder store)
+            throws IOException {
+        long id = Repair.id(store);
+        List<BackupRepository.Details> all = backups.details().stream()
+                .filter(each -> each.backup().isStore())
+                .toList();
+        if (id != 0) {
+            return all.stream()
+                    .filter(each -> each.storeId() == id || each.storeId() == 0)
+                    .toList();
+        }
+        List<BackupRepository.Details> here = all.stream()
+                .filter(each -> each.path().equals(store.toString()))
+                .toList();
+        List<BackupRepository.Details> likely = here.isEmpty() ? all : here;
+        return likely.stream().map(each -> each.backup().source()).distinct().count() == 1 ? likely : List.of();
+    }
+
+    private void add(Copy copy, Folder store) throws IOException {
+        boolean isUsable = false;
+        try {
+            isUsable = Repair.id(copy.files) != 0
+                    && Repair.haveSameHistory(store, copy.files)
+                    && (copies.isEmpty() || Repair.haveSameHistory(copies.get(copies.size() - 1).files, copy.files));
+        } finally {
+            if (isUsable) {
+                copies.add(copy);
+            } else {
+                copy.files.close();
+            }
+        }
+    }
+
+    /** Returns them, newest first. */
+    List<Copy> all() {
+        return copies;
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (BackupRepository backups = repository) {
+            for (Copy each : copies) {
+                each.files.close();
+            }
+        }
+    }
+
+    /** Throws if a folder belongs to a member of a replicated group, since the members repair each other. */
     public static void refuseReplica(@Nullable Path folder) {
         if (folder != null && Files.isRegularFile(folder.resolve("member")) && !new StorePlace(folder).isStore()) {
             throw new CannotException(

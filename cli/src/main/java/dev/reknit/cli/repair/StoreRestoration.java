@@ -115,6 +115,13 @@ public record StoreRestoration(
                             each -> warnings.add(
                                     "A checkpoint of " + Texts.object(each)
                                             + " is in no backup: its journaled calls are there, other changes since the backup before may not be."));
+            if (restore.isAffectedByDeletion()) {
+                warnings.add(
+                        "An object was deleted near that moment, which erased its records: it may be absent, outdated or back.");
+            }
+            if (found.unknown() != null) {
+                warnings.add("The checksums are right, but the objects were not checked. " + found.unknown());
+            }
             return new Done(
                     found.verification().last(),
                     objects.stream().map(Texts::object).toList(),

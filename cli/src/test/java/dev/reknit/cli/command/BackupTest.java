@@ -250,7 +250,9 @@ class BackupTest {
         Shelf.fill(store, Shelf.SETTINGS.withKeys(KeyRing.ofFile(keys)).withCompression(true));
         assertThat(Shelf.run("backup", store, "--to", target).code()).isZero();
         Path again = above.resolve("again");
-        assertThat(Shelf.run("restore", target, "--to", again).code()).isZero();
+        Shelf.Said unchecked = Shelf.run("restore", target, "--to", again);
+        assertThat(unchecked.code()).isOne();
+        assertThat(unchecked.out()).contains("the objects were not checked");
         assertThat(Shelf.run("export", again, "--key-file", keys).out())
                 .isEqualTo(Shelf.run("export", store, "--key-file", keys).out());
         assertThat(Shelf.run("restore", target, "--to", above.resolve("other"), "--at", "2100-01-01")
@@ -266,7 +268,7 @@ class BackupTest {
     }
 
     @Test
-    void damagedStore_isMendedFromABackup() throws IOException {
+    void damagedStore_isRepairedFromABackup() throws IOException {
         Path store = above.resolve("store");
         Shelf.fill(store);
         String before = Shelf.run("export", store).out();
@@ -280,11 +282,11 @@ class BackupTest {
         Files.delete(store.resolve("00000000000000000004.snapshot"));
         assertThat(Shelf.run("verify", store).code()).isEqualTo(1);
         assertThat(Shelf.run("verify", store, "--from", target).out())
-                .contains("00000000000000000001.log is intact in backup 1", "To restore these files: reknit repair ");
+                .contains("00000000000000000001.log is rewritten", "nothing is lost", "To do that: reknit repair ");
         assertThat(Shelf.run("repair", store, "--from", target, "--yes").out())
-                .contains("00000000000000000001.log is intact in backup 1")
+                .contains("00000000000000000001.log is rewritten with its intact records, and those in backup 1")
                 .contains("00000000000000000004.snapshot is intact in backup 1")
-                .contains("Nothing is wrong.");
+                .contains("Repaired without loss");
         assertThat(Shelf.run("export", store).out()).isEqualTo(before);
         assertThat(Shelf.run("log", store).out()).isEqualTo(log);
     }

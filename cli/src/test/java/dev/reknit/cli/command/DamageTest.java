@@ -65,7 +65,7 @@ class DamageTest {
                 journal from position 1 to 0; 3 checkpoints intact
                 DAMAGED  00000000000000000001.log, byte 128: record 1 is not valid, and record 2 at byte 184 shows that it had been fsynced
                 DAMAGED  00000000000000000003.snapshot, byte 128: record 1 is not valid
-                The store is damaged. Restore a backup, or discard the damaged data: reknit repair FOLDER
+                The store is damaged. Run: reknit repair FOLDER --from TARGET, with its backups or its shipped site. Without --from, the damaged data is lost.
                 """;
         Shelf.Said verify = Shelf.run("verify", folder);
         assertThat(verify.code()).isEqualTo(1);
@@ -80,11 +80,11 @@ class DamageTest {
         assertThat(Shelf.run("verify", folder).code()).isEqualTo(1);
 
         Shelf.Said repair = Shelf.run("repair", folder, "--yes");
-        assertThat(repair.code()).isZero();
+        assertThat(repair.code()).isOne();
         assertThat(repair.out())
                 .contains("set aside: 00000000000000000003.snapshot.damaged\n")
                 .contains("set aside: 00000000000000000001.log.damaged\n")
-                .contains("Repaired: the journal ends at position 16, 3 checkpoints are intact.");
+                .contains("the record at position 1 is unreadable", "Repaired, with the losses above");
         assertThat(Shelf.run("verify", folder).code()).isZero();
         assertThat(Shelf.run("show", folder, "OrderBook", "main").out()).contains("volume = 126");
         assertThat(folder.resolve("00000000000000000003.snapshot.damaged")).exists();
@@ -98,7 +98,9 @@ class DamageTest {
     @MethodSource("deletedCheckpoints")
     void deletedCheckpoints_areNamedUntilTheyAreGivenUp(List<Integer> deleted) throws Exception {
         Shelf.fill(folder);
-        checkMissing(deleted.stream().map(DamageTest::snapshot).toList());
+        checkMissing(
+                deleted.stream().map(DamageTest::snapshot).toList(),
+                deleted.equals(List.of(1)) || deleted.equals(List.of(3)));
     }
 
     /** One that another builds on: files 1, 2 and so on are a full checkpoint and what changed since the one before. */
@@ -115,14 +117,14 @@ class DamageTest {
             }
         });
         assertThat(Shelf.run("list", folder).out()).contains(" on 1 ", " on 2 ", " on 3 ");
-        checkMissing(List.of(snapshot(deleted)));
+        checkMissing(List.of(snapshot(deleted)), false);
     }
 
     private static String snapshot(int number) {
         return String.format("%020d.snapshot", number);
     }
 
-    private void checkMissing(List<String> files) throws Exception {
+    private void checkMissing(List<String> files, boolean isLossless) throws Exception {
         assertThat(Shelf.run("verify", folder).code()).isZero();
         for (String each : files) {
             Files.delete(folder.resolve(each));
@@ -136,7 +138,8 @@ class DamageTest {
                 .readTree(Shelf.run("verify", folder, "--json").out());
         assertThat(json.get("damaged").asBoolean()).isTrue();
         assertThat(json.get("missing").findValuesAsText("file")).containsExactlyInAnyOrderElementsOf(files);
-        assertThat(Shelf.run("repair", folder, "--yes").code()).isZero();
+        Shelf.Said repair = Shelf.run("repair", folder, "--yes");
+        assertThat(repair.code()).as("%s", repair).isEqualTo(isLossless ? 0 : 1);
         assertThat(Shelf.run("verify", folder).out()).endsWith("Nothing is wrong.\n");
     }
 
@@ -160,7 +163,7 @@ class DamageTest {
         assertThat(asked.code()).isEqualTo(1);
         assertThat(new ObjectMapper().readTree(asked.out()).at("/lost/0").asText())
                 .isEqualTo("com.acme.OrderBook \"spare\"");
-        assertThat(Shelf.run("repair", folder, "--yes").code()).isZero();
+        assertThat(Shelf.run("repair", folder, "--yes").code()).isOne();
         assertThat(new ObjectMapper()
                         .readTree(Shelf.run("repair", folder, "--json").out())
                         .at("/lost"))
@@ -172,8 +175,8 @@ class DamageTest {
         Shelf.fill(folder);
         damage(SNAPSHOT, 150);
         assertThat(Shelf.run("repair", folder, "--yes").out())
-                .contains("- " + SNAPSHOT + " is discarded;")
-                .doesNotContain("- the journal");
+                .contains("- " + SNAPSHOT + " is set aside as ")
+                .doesNotContain(SEGMENT);
     }
 
     @Test
@@ -198,8 +201,8 @@ class DamageTest {
         assertThat(verify.out())
                 .contains("there is no journal at all, and a checkpoint is at position 16: later calls");
         Shelf.Said repair = Shelf.run("repair", folder, "--yes");
-        assertThat(repair.code()).isZero();
-        assertThat(repair.out()).contains("- the journal restarts at position 17");
+        assertThat(repair.code()).isOne();
+        assertThat(repair.out()).contains("any calls and removals after position 16 are lost");
         assertThat(Shelf.run("verify", folder).code()).isZero();
     }
 
@@ -217,7 +220,7 @@ class DamageTest {
     }
 
     @Test
-    void logWithoutItsBeginning_isDamageThatARepairCannotMend() throws Exception {
+    void logWithoutItsBeginning_losesTheObjectsCreatedThere() throws Exception {
         fillSegments();
         Files.delete(folder.resolve(SEGMENT));
         Shelf.Said verify = Shelf.run("verify", folder);
@@ -225,7 +228,8 @@ class DamageTest {
         assertThat(verify.out()).contains("the journal begins here, and no intact checkpoint covers the earlier calls");
         Shelf.Said repair = Shelf.run("repair", folder, "--yes");
         assertThat(repair.code()).isEqualTo(1);
-        assertThat(repair.out()).contains("Not all could be repaired");
+        assertThat(repair.out()).contains("1 object is lost, and not named");
+        assertThat(Shelf.run("verify", folder).code()).isZero();
     }
 
     @Test
@@ -233,12 +237,8 @@ class DamageTest {
         fillSegments();
         damage(SEGMENT, offsets(Files.readAllBytes(folder.resolve(SEGMENT))).get(9) + 30);
         assertThat(Shelf.run("repair", folder, "--json").out())
-                .containsPattern(
-                        "OrderBook \\\\\"main\\\\\" loses \\d+ calls, from \\d+ to 46; it continues from its first"
-                                + " call");
-        assertThat(Shelf.run("repair", folder, "--yes").out())
-                .contains("- the journal goes from position 1 to 9, and its other entries are lost\n")
-                .contains("- calls in the damaged part after position 9 cannot be read;");
+                .containsPattern("OrderBook \\\\\"main\\\\\" loses its calls from position 11 to 46");
+        assertThat(Shelf.run("repair", folder, "--yes").out()).contains("- the record at position 10 is unreadable");
         assertThat(Shelf.run("verify", folder).code()).isZero();
     }
 
@@ -281,10 +281,9 @@ class DamageTest {
         damage(SEGMENT, records.get(11) + 30);
         String out = Shelf.run("repair", folder, "--yes").out();
         assertThat(out)
-                .contains("- the journal goes from position 1 to 11, and its other entries are lost\n")
-                .contains("- 00000000000000000001.log is discarded; a copy stays as"
-                        + " 00000000000000000001.log.damaged\n");
-        assertThat(Shelf.run("log", folder).out()).contains("item = \"salt\"").doesNotContain("number = 14");
+                .contains("- " + SEGMENT + " is rewritten with its intact records\n")
+                .contains("- " + SEGMENT + " is set aside as " + SEGMENT + ".damaged\n");
+        assertThat(Shelf.run("log", folder).out()).contains("item = \"salt\"");
     }
 
     /** Where the records of a segment begin. */
@@ -312,7 +311,9 @@ class DamageTest {
         assertThat(Shelf.run("show", folder, "OrderBook", "main", "--key-file", keys)
                         .out())
                 .contains("volume = 126");
-        assertThat(Shelf.run("verify", folder).code()).isZero();
+        Shelf.Said incomplete = Shelf.run("verify", folder);
+        assertThat(incomplete.code()).isEqualTo(3);
+        assertThat(incomplete.out()).contains("The check is incomplete").doesNotContain("Nothing is wrong");
         assertThat(Shelf.run("verify", folder, "--key-file", keys).code()).isZero();
         Path other = Files.writeString(above.resolve("other"), "2026-11 = " + KEY.replace('C', 'D'));
         Files.setPosixFilePermissions(other, PosixFilePermissions.fromString("rw-------"));

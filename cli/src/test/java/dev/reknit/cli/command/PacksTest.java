@@ -48,7 +48,7 @@ class PacksTest {
         folder = own;
         original.copyTo(folder);
         List<Path> packs = files(folder, ".snapshot");
-        assertThat(packs).hasSize(2);
+        assertThat(packs).as("two packs, and the copy of their tombstones").hasSize(3);
         older = packs.get(0);
         newer = packs.get(1);
     }
@@ -136,7 +136,7 @@ class PacksTest {
         damage(newer, Files.size(newer) - 110);
 
         assertThat(run(1, "verify").out()).doesNotContain("cannot be recovered");
-        assertThat(run(0, "repair", "--yes").out()).contains("none loses anything");
+        assertThat(run(0, "repair", "--yes").out()).contains("nothing is lost");
         assertThat(recovered()).isEqualTo(original.sales);
     }
 
@@ -144,7 +144,7 @@ class PacksTest {
     void damagedBlockOfTheOlderPack_losesOnlyTheNamedRange() throws IOException {
         damage(older, town(155));
 
-        String plan = run(0, "repair", "--yes").out();
+        String plan = run(1, "repair", "--yes").out();
 
         String[] range = plan.lines()
                 .filter(each -> each.contains(" to before "))
@@ -158,14 +158,14 @@ class PacksTest {
     }
 
     @Test
-    void damagedBlockOfTheNewerPack_exposesNoOlderStateOrRemovedObject() throws IOException {
+    void discardOlder_exposesNoOlderStateOrRemovedObject() throws IOException {
         damage(newer, town(10));
 
         run(1, "repair", "--json");
-        assertThat(files(folder, ".snapshot")).containsExactly(older, newer);
-        assertThat(run(0, "repair", "--yes").out()).contains("may be outdated", town(10), town(11));
+        assertThat(files(folder, ".snapshot")).hasSize(3).contains(older, newer);
+        assertThat(run(1, "repair", "--yes", "--discard-older").out()).contains("may be outdated", town(10));
         assertThat(survivors()).hasSizeGreaterThan(220).doesNotContainKeys(town(10), town(11));
-        assertThat(files(folder, ".damaged")).hasSize(2);
+        assertThat(files(folder, ".damaged")).hasSize(3);
     }
 
     @Test
@@ -173,7 +173,7 @@ class PacksTest {
         Files.write(older, Arrays.copyOf(Files.readAllBytes(older), (int) Files.size(older) * 3 / 4));
         damage(older, town(55));
 
-        assertThat(run(0, "repair", "--yes").out()).contains(" to before ", "to the last key");
+        assertThat(run(1, "repair", "--yes").out()).contains(" to before ", "to the last key");
         assertThat(survivors()).containsKeys(town(2), town(155), town(290)).doesNotContainKeys(town(55), town(295));
     }
 
@@ -185,22 +185,25 @@ class PacksTest {
 
         assertThat(run(1, "verify").out()).contains("MISSING  " + missing.getFileName());
         assertThat(Shelf.run("export", folder).err()).contains("missing or unreadable");
-        assertThat(run(0, "repair", "--yes").out()).contains("from the first key to the last key");
+        assertThat(run(1, "repair", "--yes", "--discard-older").out()).contains("from the first key to the last key");
         Map<String, Integer> left = survivors();
         assertThat(left).containsKey(town(PackedStore.SHOPS));
         assertThat(left.containsKey(town(10))).isEqualTo(!isNewer);
     }
 
     @Test
-    void keepOlder_acceptsTheStatesOfTheOlderPack() throws IOException {
+    void damagedBlockOfTheNewerPack_keepsOlderStates_butNoRemovedObject() throws IOException {
         damage(newer, town(290));
 
-        assertThat(run(0, "repair", "--yes", "--keep-older").out()).contains("and is kept: ");
-        assertThat(recovered()).containsEntry(town(290), 1).containsEntry(town(10), 2);
+        assertThat(run(1, "repair", "--yes").out()).contains("and is kept unless");
+        assertThat(recovered())
+                .containsEntry(town(290), 1)
+                .containsEntry(town(10), 2)
+                .doesNotContainKey(town(291));
     }
 
     @Test
-    void tombstoneInADiscardedPartOfTheJournal_staysInEffect() throws IOException {
+    void recordsAfterTheDamage_stayInEffect() throws IOException {
         PackedStore.run(folder, Shelf.SETTINGS, () -> {
             new Shop(town(5)).sell("saffron", 1);
             PackedStore.fillSegment();
@@ -209,8 +212,11 @@ class PacksTest {
         });
         damage(files(folder, ".log").get(0), "saffron");
 
-        assertThat(run(0, "repair", "--yes").out()).containsPattern(town(6) + "\" loses the call .* its packed state");
-        assertThat(survivors()).doesNotContainKey(town(7)).hasSize(original.sales.size() - 1);
+        assertThat(run(1, "repair", "--yes").out()).contains("is unreadable");
+        assertThat(recovered())
+                .containsEntry(town(6), 2)
+                .doesNotContainKey(town(7))
+                .hasSize(original.sales.size() - 1);
     }
 
     @Test
@@ -223,7 +229,7 @@ class PacksTest {
         damage(pack, Files.size(pack) / 2);
 
         assertThat(Shelf.run("repair", folder, "--yes").err()).contains("Nothing was changed", "--key-file");
-        run(0, "repair", "--yes", "--key-file", keys);
+        run(1, "repair", "--yes", "--key-file", keys);
         Map<String, Integer> left = PackedStore.recover(folder, settings);
         assertThat(left).hasSizeBetween(220, encrypted.sales.size() - 1);
         assertThat(encrypted.sales).containsAllEntriesOf(left);
@@ -238,7 +244,9 @@ class PacksTest {
                 original.copyTo(folder);
                 damage(folder.resolve(pack.getFileName()), offset);
 
-                run(0, "repair", "--yes");
+                assertThat(Shelf.run("repair", folder, "--yes", "--discard-older")
+                                .code())
+                        .isIn(0, 1);
                 assertThat(survivors()).containsKey(town(PackedStore.SHOPS));
             }
         }

@@ -225,10 +225,12 @@ class RedoRecordsTest {
         }
 
         assertThat(Shelf.run("verify", folder).out()).contains("GAP", "skipEntries = " + position);
-        assertThat(Shelf.run("repair", folder, "--yes").code()).isEqualTo(ExitCode.FOUND);
         assertThat(Shelf.run("show", folder).code()).isEqualTo(ExitCode.CANNOT);
         assertThat(Shelf.run("export", folder).code()).isEqualTo(ExitCode.FOUND);
         assertThat(changes("--last", 1)).singleElement().asString().contains("not retained");
+
+        assertThat(Shelf.run("repair", folder, "--yes").code()).isEqualTo(ExitCode.FOUND);
+        assertThat(json("export", folder).get(0).at("/state/sold")).hasToString("{\"rice\":1,\"tea\":5}");
     }
 
     @Test

@@ -56,7 +56,7 @@ class RepairCrashTest {
     private Path folder;
 
     private final Map<String, byte[]> damaged = new TreeMap<>();
-    private final RepairCommand command = new RepairCommand(Shelf.SETTINGS.log());
+    private final RepairCommand command = new RepairCommand();
 
     @ParameterizedTest
     @FieldSource("DAMAGES")
@@ -67,7 +67,7 @@ class RepairCrashTest {
         Set<Integer> operations = new ConcurrentSkipListSet<>();
         try (Folder opened =
                 onChange(Folder.class, uninterrupted.open(), () -> operations.add(uninterrupted.operations()))) {
-            assertThat(command.repairStore(opened)).isZero();
+            assertThat(command.repairStore(opened)).isOne();
         }
         Map<String, Integer> expected = recover(uninterrupted);
         assertThat(expected.keySet()).isNotEmpty().doesNotContainAnyElementsOf(REMOVED);
@@ -80,7 +80,7 @@ class RepairCrashTest {
                 String where = "crash at " + operation + ", " + disk.lastOperation() + ", pattern " + pattern;
                 disk.crash(operation + pattern);
                 assertThat(keysUnlessRefused(disk(disk.files()))).as(where).doesNotContainAnyElementsOf(REMOVED);
-                assertThat(repair(disk)).as(where).isZero();
+                assertThat(repair(disk)).as(where).isIn(0, 1); // 0 if the first one had finished.
                 assertThat(recover(disk)).as(where).isEqualTo(expected);
             }
         }

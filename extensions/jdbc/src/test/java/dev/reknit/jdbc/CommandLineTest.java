@@ -136,7 +136,7 @@ class CommandLineTest {
         sql.update("delete from reknit_piece where number = ?", second);
         run(1, "verify", url + "#carts");
         assertThatThrownBy(() -> Checkpoints.get(SharedNode.WALLET, "ann")).isInstanceOf(StoreCorruptException.class);
-        run(0, "repair", url + "#" + object, "--yes");
+        run(1, "repair", url + "#" + object, "--yes");
         assertThat(((Wallet) Checkpoints.get(SharedNode.WALLET, "ann")).amounts())
                 .startsWith(1L);
         run(0, "verify", url + "#carts");

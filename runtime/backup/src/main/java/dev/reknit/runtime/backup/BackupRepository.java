@@ -20,7 +20,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -631,30 +631,30 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /**
-     * Repairs the files of a closed store from its backups.
+     * Restores the damaged files of a closed store that its backups have intact. {@code reknit repair --from} also
+     * repairs files that were written after the last backup.
      *
      * @param source as in {@link Backup#source}
      * @param missing the names of the files that the store should have and lacks
      * @param apply whether the files are replaced, or only found
      * @return the names of the repairable files, each with the number of a backup that has it intact
      */
-    public Map<String, Long> mendStore(Folder store, String source, Collection<String> missing, boolean apply) {
+    public Map<String, Long> repairStoreFiles(Folder store, String source, Collection<String> missing, boolean apply) {
         return attempt("repair the store in " + store, () -> {
-            Map<String, Long> found = new TreeMap<>();
-            List<Manifest.StorePart> all = new ArrayList<>(storage.catalog().stores(source));
-            Collections.reverse(all);
             try (PieceReader reader = storage.reader()) {
-                StoreMending mending = new StoreMending(store, reader);
-                for (Manifest.StorePart each : all) {
-                    mending.tryFiles(each.files(reader), missing)
-                            .forEach(name -> found.put(name, each.backup().number()));
+                Map<Long, Folder> newestFirst = new TreeMap<>(Comparator.reverseOrder());
+                for (Manifest.StorePart each : storage.catalog().stores(source)) {
+                    newestFirst.put(
+                            each.backup().number(), new BackupFolder(each.files(reader), reader, folder.toString()));
                 }
-                if (apply) {
-                    mending.apply();
-                }
+                return FileRepair.run(store, newestFirst, missing, apply);
             }
-            return found;
         });
+    }
+
+    /** The former name of {@link #repairStoreFiles}. */
+    public Map<String, Long> mendStore(Folder store, String source, Collection<String> missing, boolean apply) {
+        return repairStoreFiles(store, source, missing, apply);
     }
 
     /**

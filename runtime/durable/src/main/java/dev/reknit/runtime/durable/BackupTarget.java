@@ -74,6 +74,20 @@ public final class BackupTarget {
         }
     }
 
+    /** Opens the store that was shipped here, for reading; null if this is a folder and no site. */
+    public @Nullable Folder readShippedStore() {
+        Path path = path();
+        try {
+            return path != null
+                            && (!Files.isDirectory(path)
+                                    || SharedFiles.list(path).stream().anyMatch(BackupFile::isStored))
+                    ? null
+                    : SiteRepositories.readStore(location.text(), loader);
+        } catch (IOException e) {
+            throw StoreException.on("Cannot read the store that was shipped to " + this, e);
+        }
+    }
+
     /**
      * Locks the repository for writing, and creates it if necessary.
      *

@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Objects that had checkpoints, and of which a store has nothing that they could be recovered from. They are refused until copies of the files are put
@@ -63,7 +64,12 @@ public final class LostObjects {
         List<Flaw> packs = all.index.finder().missing();
         // Without all packs, it is unknown which files an object needs.
         return packs.isEmpty()
-                ? new Findings(all.missing.stream().map(MissingCheckpoint::flaw).toList(), all.find())
+                ? new Findings(
+                        Stream.concat(
+                                        all.index.finder().lostBlocks().stream(),
+                                        all.missing.stream().map(MissingCheckpoint::flaw))
+                                .toList(),
+                        all.find())
                 : new Findings(packs, List.of());
     }
 
@@ -128,6 +134,11 @@ public final class LostObjects {
 
     private List<Identity> find() {
         Set<Identity> needFiles = new LinkedHashSet<>(directory.all().keySet());
+        // Only damage leaves a declaration without the object's creation, its files or its entry in a pack.
+        if (index.access() != null && !index.access().lostRecords().isEmpty()) {
+            index.log().names((name, key) -> needFiles.add(new Identity(name, key)));
+            needFiles.removeAll(renamed);
+        }
         index.leases().current().forEachIntact(each -> {
             if (!each.isSelfContained() && !renamed.contains(each.identity())) {
                 needFiles.add(each.identity());

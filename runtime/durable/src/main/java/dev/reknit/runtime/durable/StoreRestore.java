@@ -5,6 +5,7 @@ import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.durable.format.RecordErasure;
 import dev.reknit.runtime.durable.history.Archive;
+import dev.reknit.runtime.durable.history.ErasedObjects;
 import dev.reknit.runtime.durable.history.ObjectHistory;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.history.ObjectImport;
@@ -25,9 +26,14 @@ import dev.reknit.runtime.store.Verification;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +54,7 @@ public final class StoreRestore {
     private final String source;
     private final @Nullable KeyProvider keys;
     private final List<Identity> uncertain = new ArrayList<>();
+    private boolean isExact = true;
     private boolean replace;
     private boolean alone;
 
@@ -78,6 +85,11 @@ public final class StoreRestore {
     /** The restored objects of which a checkpoint is in no backup. Their journaled calls are there; other changes since the backup before may not be. */
     public List<Identity> uncertain() {
         return List.copyOf(uncertain);
+    }
+
+    /** Returns whether an object that was deleted near the restored moment may be absent, outdated or back. */
+    public boolean isAffectedByDeletion() {
+        return !isExact;
     }
 
     /** Puts back all that a backup has; gives the last position of its log. */
@@ -119,6 +131,7 @@ public final class StoreRestore {
         }
         try (Archive archive = Archive.until(backups, source, moment, keys)) {
             Timeline timeline = archive.timeline(null, null);
+            requireComplete(archive, timeline);
             UnfinishedRestore folder = copy(
                     StoreFiles.until(archive.state().history(), timeline.last(), needless(archive, timeline)), target);
             // The packs and some checkpoints written after the backup are not there, so the log is not to miss them.
@@ -127,11 +140,61 @@ public final class StoreRestore {
                     archive.from() + 1,
                     keys,
                     (position, type, data) -> RecordErasure.withoutFiles(JournalRecord.read(position, type, data)));
+            eraseAbsent(timeline, archive.from(), folder);
             folder.finish();
             return timeline.last();
         } catch (IOException e) {
             throw failure(target, e);
         }
+    }
+
+    /** Refuses a moment that follows records which damage has destroyed, unless the backup before it lacks them too. */
+    private void requireComplete(Archive archive, Timeline timeline) {
+        NavigableMap<Long, Long> lost = new TreeMap<>(timeline.lostRecords().headMap(timeline.last(), true));
+        lost.values().removeIf(each -> each <= timeline.packedUpTo());
+        Backup base = archive.state().base();
+        BackupRepository.StoreState alone =
+                lost.isEmpty() || base == null ? null : backups.findStore(source, base::equals, base::equals);
+        if (alone != null) {
+            try (Folder files = alone.files()) {
+                lost.keySet()
+                        .removeAll(StoreView.of(files, keys)
+                                .directAccess()
+                                .lostRecords()
+                                .keySet());
+            } catch (IOException e) {
+                throw StoreException.on("Cannot read the backups in " + backups, e);
+            }
+        }
+        if (!lost.isEmpty()) {
+            throw Archive.nowhere(
+                    backups,
+                    source,
+                    archive.moment(),
+                    "damage has destroyed the record at position " + lost.firstKey() + " of its journal");
+        }
+    }
+
+    /** Removes the objects that were declared but not yet saved at the moment, and those that were deleted by then. */
+    private void eraseAbsent(Timeline timeline, long from, Folder folder) throws IOException {
+        Map<Long, Long> unborn = new HashMap<>();
+        for (ObjectHistory each : timeline.objects()) {
+            long number = each.createdAs(timeline.last());
+            if (number != 0 && !timeline.of(each.identity()).exists()) {
+                unborn.put(number, Long.MAX_VALUE);
+            }
+        }
+        if (!unborn.isEmpty()) {
+            StoreFiles.erase(folder, Collections.min(unborn.keySet()), keys, RecordErasure.ofObjects(Map.of(), unborn));
+        }
+        if (timeline.erasures().values().stream().anyMatch(each -> each > from && each <= timeline.last())) {
+            ErasedObjects.eraseAgain(folder, keys);
+        }
+        // A later deletion has erased the records that lead to the moment.
+        isExact = timeline.erasures().entrySet().stream()
+                .noneMatch(each -> each.getValue() > from
+                        && (each.getKey() == 0
+                                || (each.getKey() <= timeline.last() && each.getValue() > timeline.last())));
     }
 
     /** The snapshots that are no part of the store at the moment. */
@@ -227,6 +290,7 @@ public final class StoreRestore {
             }
             try (Archive archive = joined != null ? joined : Archive.until(backups, source, moment, keys)) {
                 Timeline timeline = archive.timeline(joined == null ? null : there, null);
+                requireComplete(archive, timeline);
                 Identity identity = only(timeline, wanted, moment);
                 List<Recipe> recipes =
                         isNew || alone ? List.of(timeline.of(identity)) : timeline.withPartners(identity);

@@ -65,6 +65,8 @@ public enum StoreCode implements Condition {
     STORE_SHUTDOWN_TASK_FAILED(ERROR, "shutdown task of a store failed", "failure", ""),
     COMPACTION_FAILED(ERROR, "compaction failed, the journal keeps growing", "store failure", ""),
     PACK_INDEX_REBUILT(WARN, "damaged index of a pack rebuilt", "store failure", ""),
+    PACK_BLOCK_DAMAGED(ERROR, "damaged block of a pack, its objects cannot be loaded or listed", "store failure", ""),
+    JOURNAL_DAMAGE_SKIPPED(WARN, "damaged part of the journal skipped, recovery does not need it", "file", ""),
     OUTBOX_NOT_LOADED(ERROR, "object with pending outbox messages could not be loaded", "object failure", ""),
     STORE_PURGE_FAILED(WARN, "records of deleted objects not purged from the journal", "store failure", ""),
     DIRECTORY_FSYNC_UNSUPPORTED(

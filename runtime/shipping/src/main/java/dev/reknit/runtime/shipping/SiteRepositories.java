@@ -52,6 +52,15 @@ public final class SiteRepositories {
         });
     }
 
+    /** Opens the newest state of the store that was shipped to a site, for reading; it has no files if none was. */
+    public static Folder readStore(String address, @Nullable ClassLoader loader) throws IOException {
+        return open(retrying(address, loader), site -> {
+            Download download = new Download(site, ObjectName.STORE);
+            Manifest latest = download.latest();
+            return new ShippedFolder(download, latest == null ? Map.of() : latest.files());
+        });
+    }
+
     private static Folder open(Site site, Parallel.Operation<Site, Folder> opener) throws IOException {
         try {
             return opener.apply(site);

@@ -1,5 +1,8 @@
 package dev.reknit.runtime.store;
 
+import java.util.Collections;
+import java.util.NavigableMap;
+
 /**
  * Reads single records of a store at a cost that does not depend on its size. Thread-safe. The methods throw as
  * {@link Store#read} does.
@@ -19,6 +22,11 @@ public interface DirectAccess {
 
     /** Returns a reader for one thread that will read most of the records which are durable now, in any order. */
     LogRanges bufferedLog(long maxBytes);
+
+    /** Returns the records of the log that damage has destroyed: the last position of each range, by its first. */
+    default NavigableMap<Long, Long> lostRecords() {
+        return Collections.emptyNavigableMap();
+    }
 
     /** Returns about how many bytes the log has from a position on. */
     long logBytesFrom(long position);

@@ -114,6 +114,31 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
         return flaw(bytes, kind, number) == null ? of(bytes, kind, number) : null;
     }
 
+    /**
+     * Reads a header that may have one wrong byte. The checksum identifies that byte, and without the header no record
+     * of the file could be read.
+     */
+    static @Nullable FileHeader readCorrected(DataFile file, Kind kind, long number) throws IOException {
+        ByteBuffer bytes = load(file);
+        for (int at = 0; at < BYTES; at++) {
+            byte stored = bytes.get(at);
+            for (int change = 0; change <= 0xff; change++) {
+                bytes.put(at, (byte) (stored ^ change));
+                if (flaw(bytes, kind, number) == null) {
+                    return of(bytes, kind, number);
+                }
+            }
+            bytes.put(at, stored);
+        }
+        return null;
+    }
+
+    /** Returns whether a file has an intact header of a format that this version cannot read. */
+    static boolean isOfLaterFormat(DataFile file) throws IOException {
+        ByteBuffer bytes = load(file);
+        return bytes.getInt(CHECKSUM) == checksum(bytes) && bytes.getInt(8) > VERSION;
+    }
+
     private static FileHeader of(ByteBuffer bytes, Kind kind, long number) {
         String key = new String(bytes.array(), KEY + 1, bytes.get(KEY), StandardCharsets.UTF_8);
         return new FileHeader(
@@ -141,6 +166,9 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
     private static @Nullable String flaw(ByteBuffer bytes, Kind kind, long number) {
         if (bytes.getLong(0) == UnfinishedRestore.MAGIC) {
             return "a restore into this store was interrupted; run it again, with --replace";
+        }
+        if (bytes.getLong(0) == StoreLayout.REPAIR_MAGIC) {
+            return "a repair of this store was interrupted; run it again";
         }
         if (bytes.getInt(CHECKSUM) != checksum(bytes)) {
             return "the header's checksum is wrong";

@@ -2,6 +2,7 @@ package dev.reknit.runtime.store;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,6 +25,7 @@ final class FolderAccess implements DirectAccess {
     private final StoreEncryption secrets;
     private final NavigableMap<Long, Source> segments = new ConcurrentSkipListMap<>();
     private final Map<Long, Source> snapshots = new ConcurrentHashMap<>();
+    private final NavigableMap<Long, Long> lost = new ConcurrentSkipListMap<>();
     private final AtomicInteger idleFiles = new AtomicInteger();
 
     /** Keeps a reader from pairing the offsets of a segment with the file that an erasure has put in its place. */
@@ -107,6 +109,18 @@ final class FolderAccess implements DirectAccess {
                     : floor.getValue().bytesUpTo(Long.MAX_VALUE);
         }
         close(segments.put(first, added));
+        if (offsets != null) {
+            noteLost(offsets);
+        }
+    }
+
+    void noteLost(SegmentOffsets offsets) {
+        lost.putAll(offsets.lost());
+    }
+
+    @Override
+    public NavigableMap<Long, Long> lostRecords() {
+        return Collections.unmodifiableNavigableMap(lost);
     }
 
     void segmentBegun(long first, SegmentOffsets offsets) {

@@ -80,7 +80,15 @@ public final class FolderStore implements Store {
             if (Log.isMissing(folder)) {
                 check(folder, newest, 0); // Before one is begun.
             }
-            log = Log.open(folder, settings.log(), 0, Reading.of(secrets), preparation, firstSegmentBytes);
+            try {
+                log = Log.open(folder, settings.log(), 0, Reading.of(secrets), preparation, firstSegmentBytes);
+            } catch (StoreCorruptException damaged) {
+                if (!JournalRepair.discardCompactedDamage(folder, secrets)) {
+                    throw damaged;
+                }
+                Environment.current().publish(StoreCode.JOURNAL_DAMAGE_SKIPPED.at(folder, damaged.file()));
+                log = Log.open(folder, settings.log(), 0, Reading.of(secrets), preparation, firstSegmentBytes);
+            }
             check(folder, newest, log.durable());
             opened = new FolderStore(folder, log, snapshots);
             return opened;
@@ -203,8 +211,9 @@ public final class FolderStore implements Store {
             Set<String> unknown = new HashSet<>(folder.list()); // Before and after: snapshots come and go meanwhile.
             snapshots().forEach(each -> unknown.remove(each.file()));
             return folder.list().stream()
-                    .filter(each ->
-                            each.contains(Repair.ASIDE) || (each.endsWith(Snapshot.SUFFIX) && unknown.contains(each)))
+                    .filter(each -> each.contains(Repair.ASIDE)
+                            || each.startsWith(StoreLayout.STAGED)
+                            || (each.endsWith(Snapshot.SUFFIX) && unknown.contains(each)))
                     .toList();
         } catch (IOException e) {
             throw new StoreException("Cannot list the files in " + folder + ": " + Advice.on(e) + ".", e);

@@ -40,6 +40,9 @@ final class Frame {
     /** In the place of {@link #COMPRESSED}, in backups of folders. */
     static final int ZSTANDARD = 4;
 
+    /** The form of a {@link #CLOSED} mark that stands in for a record which could not be read. */
+    static final int LOST = 64;
+
     private static final int CHECKSUM = 0;
     private static final int LENGTH = 4;
     private static final int SEQUENCE = 8;

@@ -49,6 +49,38 @@ final class Frames {
         return true;
     }
 
+    /** Goes on to the next valid record with a number below a limit, skipping any damage. */
+    boolean nextIntact(long limit) throws IOException {
+        for (long offset = nextOffset; offset >= 0; offset = dirty(offset + Long.BYTES)) {
+            int header = load(offset, Frame.HEADER);
+            long sequence = header < 0 ? 0 : Frame.sequence(buffer, header);
+            if (sequence >= nextSequence
+                    && sequence < limit
+                    && sequence - nextSequence <= window.end() / Frame.HEADER
+                    && stands(offset)) {
+                skipTo(offset + Frame.size(length), sequence + 1);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Continues at a record whose offset and number are known. */
+    void skipTo(long offset, long sequence) {
+        nextOffset = offset;
+        nextSequence = sequence;
+    }
+
+    /** Returns whether all bytes after the last record are 0. */
+    boolean endsInZeros() throws IOException {
+        return dirty(nextOffset) < 0;
+    }
+
+    /** Returns whether the current record stands in for a lost one. */
+    boolean isLost() {
+        return type() == Frame.CLOSED && Frame.form(buffer, at) == Frame.LOST;
+    }
+
     /** Whether a valid record stands at an offset, and if so, has it loaded. */
     private boolean stands(long offset) throws IOException {
         int header = load(offset, Frame.HEADER);

@@ -7,7 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes of a damaged store one that can be opened, giving up as little as can be: damaged snapshots; of the log, if a whole snapshot
@@ -46,6 +48,81 @@ public final class Repair {
      * @param files those that are going to be given up, or copied before they are cut off
      */
     public record Plan(long first, long last, List<String> files) {}
+
+    /**
+     * The result of {@link #journal}.
+     *
+     * @param lost the records that were found nowhere: the last position of each range, by its first
+     * @param last the position at which the journal ends
+     * @param isEndKnown false if further records may have followed
+     * @param files the segments that were rewritten
+     */
+    public record Journal(NavigableMap<Long, Long> lost, long last, boolean isEndKnown, List<String> files) {}
+
+    /**
+     * Rewrites the damaged and missing segments of a journal, keeping every record that it or a copy has intact.
+     *
+     * @param copies of the {@linkplain #haveSameHistory same history}, best first
+     * @param from a position to which the journal is extended backwards; 0 for none
+     * @param keys null if the journal is not encrypted, or altered records need not be detected
+     */
+    public static Journal journal(Folder folder, List<Folder> copies, long from, @Nullable KeyProvider keys)
+            throws IOException {
+        if (JournalRepair.hasLaterFormat(folder)) {
+            throw new IOException("a newer Reknit has written it; repair it with that version");
+        }
+        return new JournalRepair(folder, copies, new StoreEncryption(keys), true).run(from);
+    }
+
+    /** Returns the result that {@link #journal} would have, and changes nothing. */
+    public static Journal planJournal(Folder folder, List<Folder> copies) throws IOException {
+        return new JournalRepair(folder, copies, StoreEncryption.NONE, false).run(0);
+    }
+
+    /** Returns whether an older and a newer copy of a store agree on the records that both have. */
+    public static boolean haveSameHistory(Folder newer, Folder older) throws IOException {
+        return JournalRepair.agree(newer, older);
+    }
+
+    /** Returns the id of a journal that may be damaged; 0 if no segment reveals it. */
+    public static long id(Folder folder) throws IOException {
+        FileHeader header = JournalRepair.typicalHeader(folder);
+        return header == null ? 0 : header.id();
+    }
+
+    /** Returns whether a copy has a snapshot intact, unless the store has another snapshot under that number. */
+    public static boolean hasSameSnapshot(Folder store, Folder copy, String name) {
+        try (DataFile copied = copy.open(name)) {
+            FileHeader header = snapshotHeader(copied, name);
+            if (store.list().contains(name)) {
+                try (DataFile file = store.open(name)) {
+                    FileHeader own = snapshotHeader(file, name);
+                    if (own != null && !own.equals(header)) {
+                        return false;
+                    }
+                }
+            }
+            return StoreLayout.verify(copy, name) == null;
+        } catch (IOException | StoreException missingOrDamaged) {
+            return false;
+        }
+    }
+
+    /** Rewrites the header of a snapshot, if a single byte of it is wrong. */
+    public static void correctHeader(Folder folder, String snapshot) throws IOException {
+        try (DataFile file = folder.open(snapshot)) {
+            FileHeader header = snapshotHeader(file, snapshot);
+            if (header != null && FileHeader.read(file, header.kind(), header.number()) == null) {
+                file.write(0, header.bytes());
+                file.force();
+            }
+        }
+    }
+
+    private static @Nullable FileHeader snapshotHeader(DataFile file, String name) throws IOException {
+        return FileHeader.readCorrected(
+                file, FileHeader.Kind.SNAPSHOT, Long.parseLong(name.replace(Snapshot.SUFFIX, "")));
+    }
 
     /**
      * Says what {@link #of} would do, and does nothing.

@@ -2,6 +2,9 @@ package dev.reknit.runtime.store;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /** A sparse index from the positions in one segment to their offsets. Thread-safe. */
 final class SegmentOffsets {
@@ -13,6 +16,7 @@ final class SegmentOffsets {
     private int[] offsets = new int[16];
     private int marks;
     private int count;
+    private final NavigableMap<Long, Long> lost = new TreeMap<>();
     private int end = FileHeader.BYTES;
 
     SegmentOffsets(long first) {
@@ -31,6 +35,17 @@ final class SegmentOffsets {
         }
         count++;
         end += bytes;
+    }
+
+    /** Notes that a mark stands in for the record at a position. */
+    synchronized void addLost(long position) {
+        Map.Entry<Long, Long> last = lost.lastEntry();
+        lost.put(last != null && last.getValue() == position - 1 ? last.getKey() : position, position);
+    }
+
+    /** Returns the last position of each range of lost records, by its first. */
+    synchronized Map<Long, Long> lost() {
+        return Map.copyOf(lost);
     }
 
     /** Notes the records from the position of a buffer to its limit. */

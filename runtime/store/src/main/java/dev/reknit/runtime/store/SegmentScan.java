@@ -58,6 +58,9 @@ record SegmentScan(
         while ((following == 0 || frames.nextSequence() < following) && frames.next()) {
             closed = frames.type() == Frame.CLOSED;
             long sequence = frames.nextSequence() - 1;
+            if (closed && frames.isLost()) {
+                offsets.addLost(sequence);
+            }
             try {
                 if (!closed && sequence >= reading.from()) {
                     reading.reader().read(sequence, frames.type(), frames.data(contents));

@@ -63,6 +63,19 @@ public final class Snapshots {
         return Segments.numbers(folder, Snapshot.SUFFIX);
     }
 
+    /** Returns those whose headers are valid, and reports nothing about the others. */
+    static List<Snapshot> headers(Folder folder) throws IOException {
+        List<Snapshot> found = new ArrayList<>();
+        for (long each : numbers(folder)) {
+            Snapshot snapshot = SnapshotFile.read(folder, each, SnapshotFile.Extent.HEADER, Reading.NOTHING)
+                    .snapshot();
+            if (snapshot != null) {
+                found.add(snapshot);
+            }
+        }
+        return found;
+    }
+
     /** As {@link Store#writeSnapshot}, but for the log, which is not looked at. */
     public synchronized Snapshot write(long position, SnapshotWriter writer) {
         try {

@@ -19,8 +19,8 @@ public final class StoreCorruptException extends StoreException {
         super(
                 "The store in " + store + " is damaged: " + flaw.file() + ", at byte " + flaw.offset() + ": "
                         + flaw.text()
-                        + ". Nothing has been changed. Restore a backup, or discard the damaged data: reknit"
-                        + " repair " + store,
+                        + ". Nothing has been changed. Run: reknit repair " + store
+                        + " --from TARGET, with its backups or its shipped site. Without --from, the damaged data is lost.",
                 null);
         this.file = flaw.file();
         this.offset = flaw.offset();

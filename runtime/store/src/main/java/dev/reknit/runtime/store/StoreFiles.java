@@ -1,7 +1,6 @@
 package dev.reknit.runtime.store;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -262,7 +261,7 @@ public final class StoreFiles {
         @Override
         public DataFile open(String name) throws IOException {
             DataFile file = folder.open(name);
-            return name.equals(Segments.name(last)) ? new Beginning(file, end) : file;
+            return name.equals(Segments.name(last)) ? new FilePrefix(file, end, true) : file;
         }
 
         @Override
@@ -273,37 +272,6 @@ public final class StoreFiles {
         @Override
         public String toString() {
             return folder.toString();
-        }
-    }
-
-    /** A file whose end reads as 0. */
-    private static final class Beginning extends ReadFile {
-        private final DataFile file;
-        private final long end;
-
-        Beginning(DataFile file, long end) {
-            this.file = file;
-            this.end = end;
-        }
-
-        @Override
-        public int read(long position, ByteBuffer into) throws IOException {
-            int from = into.position();
-            int read = file.read(position, into);
-            for (long at = Math.max(end, position); at < position + read; at++) {
-                into.put(from + (int) (at - position), (byte) 0);
-            }
-            return read;
-        }
-
-        @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public void close() throws IOException {
-            file.close();
         }
     }
 }

@@ -33,6 +33,12 @@ public final class StoreLayout {
     /** The file that lets workflows resume. Copies lack it and a restore deletes it, so their unfinished runs start paused. */
     public static final String WORKFLOWS = "resume-workflows";
 
+    /** The prefix of the files that a repair prepares. */
+    public static final String STAGED = "repair-";
+
+    /** "RKNITFIX": starts the file with the remaining steps of a repair. */
+    public static final long REPAIR_MAGIC = 0x524B4E4954464958L;
+
     /** The folder that a file system keeps at its root, and that does not make a volume used. */
     public static final String LOST_AND_FOUND = "lost+found";
 
@@ -80,7 +86,10 @@ public final class StoreLayout {
     public static boolean isOwn(String name) {
         boolean isTemporary = name.endsWith(TMP);
         String base = isTemporary ? name.substring(0, name.length() - TMP.length()) : name;
-        return isData(base) || isBounds(name) || LOCAL.contains(base) || (isTemporary && TEMPORARY.contains(base));
+        return isData(base)
+                || isBounds(name)
+                || LOCAL.contains(base)
+                || (isTemporary && (TEMPORARY.contains(base) || base.startsWith(STAGED)));
     }
 
     /** Returns whether a folder holds a store. Names do not suffice: other programs number their logs alike. */

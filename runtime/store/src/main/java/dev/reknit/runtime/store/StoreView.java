@@ -50,12 +50,27 @@ public final class StoreView implements Store {
     /**
      * Looks at a store.
      *
-     * @param folder usually a {@link ReadOnlyFolder}; belongs to the view, which closes it
+     * @param folder usually a {@link ReadOnlyFolder}; the view closes it if it is {@linkplain #pin pinned}
      * @param keys what it is encrypted with; null if it is not, or if no records are to be read
      * @throws StoreException if it cannot be read
      */
     public static StoreView of(Folder folder, @Nullable KeyProvider keys) {
         return of(folder, new StoreEncryption(keys), null);
+    }
+
+    /**
+     * Returns the files of a store as of one moment, however the store changes while they are read. They stay open, and
+     * keep their disk space, until the result or a view of it is closed.
+     *
+     * @param folder on a file system that lets an open file outlive its name; closed with the result
+     * @throws StoreException if it cannot be read
+     */
+    public static Folder pin(Folder folder) {
+        try {
+            return PinnedFolder.of(folder);
+        } catch (IOException e) {
+            throw StoreException.on("Cannot read the store in " + folder, e);
+        }
     }
 
     /** The same in place of a store that cannot be written, and why. */
@@ -70,7 +85,9 @@ public final class StoreView implements Store {
             }
             NavigableSet<Long> firsts =
                     scans.stream().map(SegmentScan::first).collect(Collectors.toCollection(TreeSet::new));
-            return new StoreView(folder, secrets, firsts, last, flaw, why);
+            StoreView view = new StoreView(folder, secrets, firsts, last, flaw, why);
+            scans.forEach(each -> view.access.noteLost(each.offsets()));
+            return view;
         } catch (IOException e) {
             throw new StoreException("Cannot read the store in " + folder + ": " + Advice.on(e) + ".", e);
         }
@@ -188,7 +205,11 @@ public final class StoreView implements Store {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        if (folder instanceof PinnedFolder) {
+            FolderStore.close(folder);
+        }
+    }
 
     @Override
     public String toString() {

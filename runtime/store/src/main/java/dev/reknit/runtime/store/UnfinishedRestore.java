@@ -33,6 +33,11 @@ public final class UnfinishedRestore implements Folder {
             return null;
         }
         try (DataFile file = folder.open(MARK)) {
+            ByteBuffer magic = ByteBuffer.allocate(Long.BYTES);
+            file.read(0, magic);
+            if (magic.getLong(0) == StoreLayout.REPAIR_MAGIC) {
+                return ""; // After an interrupted repair, only the whole store can be replaced.
+            }
             ByteBuffer note = ByteBuffer.allocate((int) Math.max(0, file.size() - Long.BYTES));
             file.read(Long.BYTES, note);
             return new String(note.array(), StandardCharsets.UTF_8);

@@ -85,7 +85,8 @@ class RepairTest {
                     .hasMessage(
                             "The store in a simulated disk is damaged: 00000000000000000008.log, at byte 256: record"
                                     + " 10 is not valid, and all before record 15 were durable. Nothing has been changed."
-                                    + " Restore a backup, or discard the damaged data: reknit repair a simulated disk");
+                                    + " Run: reknit repair a simulated disk --from TARGET, with its backups or its shipped site."
+                                    + " Without --from, the damaged data is lost.");
             Verification found = Verification.of(folder);
             assertThat(found.isDamaged()).isTrue();
             assertThat(found.last()).isEqualTo(9);

@@ -14,11 +14,13 @@ import dev.reknit.runtime.durable.pack.PackEntry;
 import dev.reknit.runtime.durable.pack.PackWriter;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.durable.pack.Packs;
+import dev.reknit.runtime.durable.pack.TombstoneCopy;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.store.DirectAccess;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.SnapshotOutput;
+import dev.reknit.runtime.store.StoreCorruptException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,7 +71,29 @@ final class Compaction {
      */
     Packs write(int maxFileOwners, boolean mergesAll) {
         findChanged(maxFileOwners);
-        int merged = mergesAll ? before.all().size() : packsToMerge();
+        int wanted = mergesAll ? before.all().size() : packsToMerge();
+        int tasks = cleanup.size();
+        while (true) {
+            int merged = Math.min(wanted, intactPacks());
+            try {
+                return write(merged);
+            } catch (StoreCorruptException damaged) {
+                if (intactPacks() >= merged) {
+                    throw damaged;
+                }
+                cleanup.subList(tasks, cleanup.size()).clear();
+            }
+        }
+    }
+
+    /** Counts the packs above the newest one with a damaged block. That one stays as it is, for a repair. */
+    private int intactPacks() {
+        return (int) before.all().stream()
+                .takeWhile(each -> each.blockDamage() == null && !Pack.isPlaceholder(each.snapshot()))
+                .count();
+    }
+
+    private Packs write(int merged) {
         List<Pack> bases = before.all().subList(merged, before.all().size());
         Snapshot written = store.store().writeSnapshot(position, output -> {
             write(before.all().subList(0, merged), bases, output);
@@ -78,7 +102,13 @@ final class Compaction {
         });
         List<Pack> all = new ArrayList<>(List.of(index.open(written)));
         all.addAll(bases);
-        return new Packs(List.copyOf(all), position);
+        try {
+            return TombstoneCopy.add(
+                    store.store(), access, new Packs(List.copyOf(all), position), before.tombstones(), names);
+        } catch (RuntimeException | Error failure) {
+            index.discard(written);
+            throw failure;
+        }
     }
 
     List<Runnable> cleanup() {
@@ -114,7 +144,7 @@ final class Compaction {
     private void findRenamed(Identity identity, CheckpointDirectory.Entry entry) {
         List<Identity> aliases = index.resolver().aliases(identity);
         for (Identity each : aliases) {
-            if (index.packed(each) != null || changed.contains(each)) {
+            if (index.packedIfIntact(each) != null || changed.contains(each)) {
                 formerNames.add(each);
                 changed.add(each);
                 changed.add(identity);
@@ -124,7 +154,7 @@ final class Compaction {
         if (entry.checkpoints().isEmpty()
                 && index.source(identity, before).files().isEmpty()) {
             cleanup.add(() -> {
-                if (index.packed(identity) != null) {
+                if (index.packedIfIntact(identity) != null) {
                     index.directory().packed(identity, entry);
                     index.resolver().forget(identity);
                 }
@@ -187,13 +217,40 @@ final class Compaction {
                             ? PackEntry.tombstone(identity)
                             : compact(
                                     identity,
-                                    index.source(
-                                            identity, before, any -> same != null ? same : older.find(identity), log)));
+                                    index.source(identity, before, any -> previous(identity, same, older), log)));
         }
         for (; next != null; next = copied.next()) {
             writer.add(next);
         }
         writer.finish(names);
+    }
+
+    /** Returns the entry that the new one builds on, from the merged packs or else the older ones; null for none. */
+    private @Nullable PackEntry previous(Identity identity, @Nullable PackEntry merged, PackCursor older) {
+        if (merged != null && !merged.isContinuation()) {
+            return merged;
+        }
+        try {
+            PackEntry found = older.find(identity);
+            return merged == null ? found : merged.over(found);
+        } catch (StoreCorruptException damaged) {
+            long number = index.log().numberOf(identity.name(), identity.key());
+            long packedUpTo = before.position();
+            if (isSavedWholeSince(identity, number, packedUpTo)) {
+                return new PackedObject(identity, number, packedUpTo, 0, packedUpTo, 0, 0, null, List.of(), true)
+                        .encode();
+            }
+            return merged != null
+                    ? merged
+                    : new PackedObject(identity, number, PackedObject.CONTINUES, 0, 0, 0, 0, null, List.of(), true)
+                            .encode();
+        }
+    }
+
+    private boolean isSavedWholeSince(Identity identity, long number, long packedUpTo) {
+        LoggedObject logged = index.log().find(number);
+        return (logged != null && logged.lastImage() > packedUpTo && logged.lastImage() <= position)
+                || index.files().of(identity).stream().anyMatch(each -> each.position() >= packedUpTo);
     }
 
     private PackEntry compact(Identity identity, ObjectSource source) {

@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NestedRecoveries;
 import dev.reknit.runtime.durable.pack.Pack;
+import dev.reknit.runtime.durable.pack.PackErasure;
 import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.UndoLog;
@@ -298,17 +299,16 @@ public final class Compactor implements StoreExtension {
         cleanUp();
         Packs before = store.contents().leases().current();
         Map<Long, Identity> names = new HashMap<>(before.names(store.store()));
-        if (names.values().removeAll(identities) || identities.stream().anyMatch(each -> before.entry(each) != null)) {
-            Snapshot written =
-                    store.store().writeSnapshot(before.position(), output -> before.rewrite(output, identities, names));
-            install(new Packs(List.of(store.contents().open(written)), before.position()));
+        if (names.values().removeAll(identities) || identities.stream().anyMatch(before::mayHave)) {
+            install(PackErasure.rewrite(store.store(), before, identities, names, store.contents()::open));
         }
     }
 
     private void install(Packs packs) {
         StoreIndex index = store.contents();
-        List<Pack> merged = new ArrayList<>(index.leases().current().all());
-        merged.removeAll(packs.all());
+        store.context().reportDamagedPacks();
+        List<Snapshot> merged = new ArrayList<>(index.leases().current().snapshots());
+        merged.removeAll(packs.snapshots());
         index.leases().install(packs);
         neededFrom = packs.position() + 1;
         cleanup.add(() -> merged.forEach(index::discard));

@@ -146,6 +146,11 @@ public final class StoreContext {
         }
     }
 
+    /** Reports the damaged blocks that were skipped, once for each pack. */
+    public void reportDamagedPacks() {
+        contents.forEachDamagedPack((pack, damage) -> reportOnce(pack, StoreCode.PACK_BLOCK_DAMAGED, this, damage));
+    }
+
     /** Returns whether a subject comes up for the first time. */
     public boolean isFirst(Object subject) {
         return monitoring.subjects().add(subject);

@@ -76,6 +76,11 @@ public final class ObjectCompaction {
      * @param copiesFile whether to make an image of a file that no record follows
      */
     public PackedObject run(long maxFileBytes, boolean copiesFile) {
+        if (previous != null && previous.floor() == PackedObject.CONTINUES) {
+            source.read(
+                    0, until, (position, type, data) -> carry(JournalRecord.read(position, type, data), type, data));
+            return entry(PackedObject.CONTINUES, 0, null, true);
+        }
         StoredCheckpoint file = base.file();
         long start = file != null ? file.position() : previous == null ? 0 : previous.floor();
         long fileBytes = 0;
@@ -162,7 +167,7 @@ public final class ObjectCompaction {
                 source.number(),
                 floor,
                 file,
-                Math.max(floor, last()),
+                floor == PackedObject.CONTINUES ? last() : Math.max(floor, last()),
                 millis,
                 lastUnit,
                 image,

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Replaces damaged or missing packs by one pack with all that is intact. Writing it is the only step, so a crash
  * changes nothing. For one thread, on a store that nobody writes to.
  *
- * <p>An unreadable block may have had a newer state of an object, or its tombstone. So the entries of older packs in
- * its range are dropped. If files or log records are left of such an object, it gets an entry without a state, which
- * recovery refuses.
+ * <p>An unreadable block may have had a newer state of an object, or its tombstone. The {@link TombstoneCopy} supplies the
+ * tombstones. Other entries of older packs in its range may be outdated, and are kept or dropped as the caller says. If
+ * only files or log records are left of such an object, it gets an entry without a state, which recovery refuses.
  */
 public final class PackSalvage {
     private final StoreIndex index;
@@ -35,6 +35,7 @@ public final class PackSalvage {
     /** Newest first. */
     private final List<PackRemains> layers = new ArrayList<>();
 
+    private final @Nullable PackRemains tombstones;
     private final List<Snapshot> replaced = new ArrayList<>();
     private final NavigableSet<Identity> outsidePacks = new TreeSet<>(Identity.ORDER);
     private final Map<Long, Identity> names = new HashMap<>();
@@ -43,7 +44,7 @@ public final class PackSalvage {
     /**
      * Reads all packs of a store.
      *
-     * @param keepsOlder whether to keep the states that may be outdated, or belong to removed objects
+     * @param keepsOlder whether to keep the states that may be outdated
      */
     public PackSalvage(StoreIndex index, boolean keepsOlder) {
         this.index = index;
@@ -63,6 +64,12 @@ public final class PackSalvage {
                 layers.add(PackRemains.missing("any pack that " + Snapshot.file(newest) + " builds on"));
             }
         }
+        Snapshot copy = packs.tombstones();
+        tombstones = copy == null ? null : PackRemains.of(Objects.requireNonNull(index.access()), copy);
+        if (copy != null) {
+            layers.add(Objects.requireNonNull(tombstones));
+            replaced.add(copy);
+        }
         index.finder().numbers().forEach(each -> addLayer(each, files.get(each)));
         outsidePacks.addAll(index.files().owners());
         outsidePacks.addAll(index.directory().all().keySet());
@@ -76,6 +83,7 @@ public final class PackSalvage {
     /** Returns whether a current pack is missing, or not among the intact snapshots. */
     public static boolean isNeeded(StoreIndex index, List<Snapshot> intact) {
         return !index.finder().missing().isEmpty()
+                || !index.finder().lostBlocks().isEmpty()
                 || !intact.stream()
                         .map(Snapshot::number)
                         .toList()
@@ -103,7 +111,18 @@ public final class PackSalvage {
 
     /** Returns a sentence for each range of keys that is lost; none if only indexes are damaged. */
     public List<String> lostRanges() {
-        return layers.stream().flatMap(each -> each.losses().stream()).toList();
+        return layers.stream()
+                .filter(each -> each != tombstones)
+                .flatMap(each -> each.losses().stream())
+                .toList();
+    }
+
+    /** Returns about how many entries are in those ranges. */
+    public long lostEntries() {
+        return layers.stream()
+                .filter(each -> each != tombstones)
+                .mapToLong(PackRemains::lostEntries)
+                .sum();
     }
 
     /** Passes on the objects of which data is left, but perhaps not the newest state. */
@@ -146,19 +165,20 @@ public final class PackSalvage {
             for (int i = 0; i < layers.size(); i++) {
                 PackEntry head = heads.get(i);
                 if (head != null && head.identity().equals(each)) {
-                    newest = newest == null ? head : newest;
+                    newest = newest == null ? head : newest.over(head);
                     heads.set(i, cursors.get(i).get());
                 }
-                isHidden |= newest == null && mayHaveLost(layers.get(i), each);
+                isHidden |= (newest == null || newest.isContinuation()) && mayHaveLost(layers.get(i), each);
             }
-            PackEntry found = newest == null ? PackEntry.tombstone(each) : newest;
+            PackEntry found = newest == null ? PackEntry.tombstone(each) : newest.over(null);
             to.accept(isHidden ? replace(found, uncertain) : found);
         }
     }
 
     private boolean mayHaveLost(PackRemains layer, Identity identity) {
-        return layer.mayHaveLost(identity)
-                || index.resolver().aliases(identity).stream().anyMatch(layer::mayHaveLost);
+        return layer != tombstones
+                && (layer.mayHaveLost(identity)
+                        || index.resolver().aliases(identity).stream().anyMatch(layer::mayHaveLost));
     }
 
     private @Nullable Identity next(Identity previous, List<@Nullable PackEntry> heads) {

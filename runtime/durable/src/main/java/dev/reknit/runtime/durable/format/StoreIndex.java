@@ -28,6 +28,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -198,11 +199,11 @@ public final class StoreIndex {
         return new ObjectSource(this, identity, own, entry == null ? null : entry.decode(), packs.position(), ranges);
     }
 
-    /** Returns the first saved objects after one, in order, up to the first that is not wanted. */
+    /** Returns the first saved objects after one, in order, up to the first that is not wanted. Skips damaged blocks. */
     public List<Identity> after(Identity previous, int limit, Predicate<Identity> wanted) {
         try (PackLeases.Lease lease = leases.acquire()) {
             NavigableSet<Identity> found = outsidePacks(previous, limit);
-            PackCursor cursor = new PackCursor(lease.packs().all()).seek(previous);
+            PackCursor cursor = new PackCursor(lease.packs().all(), range -> {}).seek(previous);
             int count = 0;
             for (PackEntry each = cursor.next();
                     each != null && count < limit && wanted.test(each.identity());
@@ -280,6 +281,16 @@ public final class StoreIndex {
         return names;
     }
 
+    /** Passes on each current pack in which a reader has met a damaged block. */
+    public void forEachDamagedPack(BiConsumer<Snapshot, StoreCorruptException> to) {
+        for (Pack each : leases.current().all()) {
+            StoreCorruptException damage = each.blockDamage();
+            if (damage != null) {
+                to.accept(each.snapshot(), damage);
+            }
+        }
+    }
+
     /** Opens a new pack. If that fails, it is discarded: the next start would use it, but an erasure would miss it. */
     public Pack open(Snapshot written) {
         try {
@@ -295,8 +306,8 @@ public final class StoreIndex {
         checkpoints.forEach(each -> obsolete.add(each.snapshot()));
     }
 
-    public void discard(Pack pack) {
-        obsolete.add(pack.snapshot());
+    public void discard(Snapshot pack) {
+        obsolete.add(pack);
     }
 
     /** Deletes the discarded files. For one thread at a time. */

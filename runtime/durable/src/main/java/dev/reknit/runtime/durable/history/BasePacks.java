@@ -22,7 +22,6 @@ final class BasePacks {
     private final Packs packs;
     private PackCursor cursor;
 
-    /** Null if the cursor has to start over. */
     private @Nullable Identity previous;
 
     BasePacks(Store store, PackFinder finder) {
@@ -30,6 +29,11 @@ final class BasePacks {
         this.finder = finder;
         this.packs = finder.open();
         this.cursor = new PackCursor(packs.all());
+    }
+
+    /** Returns the position up to which they replace the journal. */
+    long position() {
+        return packs.position();
     }
 
     boolean isAny() {
@@ -62,9 +66,8 @@ final class BasePacks {
         if (previous == null || Identity.ORDER.compare(identity, previous) < 0) {
             cursor = new PackCursor(packs.all());
         }
-        previous = null; // A cursor that has thrown is past the damaged block.
-        PackEntry entry = cursor.find(identity);
         previous = identity;
+        PackEntry entry = cursor.find(identity);
         return entry == null ? null : entry.decode();
     }
 

@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.store.Snapshot;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,10 @@ public final class ObjectHistory {
     private final Set<Identity> names = new HashSet<>();
     private final NavigableSet<Long> numbers = new TreeSet<>();
     private final NavigableSet<Long> births = new TreeSet<>();
+
+    /** The position of the first command, by the number that the object had then. */
+    private final Map<Long, Long> firstCalls = new HashMap<>(2);
+
     private final NavigableSet<Long> ends = new TreeSet<>();
     private final NavigableMap<Long, StoredCheckpoint> files = new TreeMap<>();
 
@@ -67,6 +72,11 @@ public final class ObjectHistory {
             return base.hasState() || !logged.isEmpty();
         }
 
+        /** Returns the recipe of its first logged states, which reach one position, and of the commands up to another. */
+        Recipe upTo(int states, long reached, long until) {
+            return new Recipe(object, base, logged.subList(0, states), reached, until, isKnown, isCertain, exists);
+        }
+
         Recipe unknown() {
             return new Recipe(object, base, logged, position, last, false, isCertain, exists);
         }
@@ -93,6 +103,21 @@ public final class ObjectHistory {
 
     void born(long position) {
         births.add(position);
+    }
+
+    void called(long number, long position) {
+        firstCalls.putIfAbsent(number, position);
+    }
+
+    /** Returns whether the journal has commands of it. */
+    boolean hasCalls() {
+        return !firstCalls.isEmpty();
+    }
+
+    /** Returns the number under which it was created last, up to a position; 0 if the journal has no creation. */
+    public long createdAs(long last) {
+        Long birth = births.floor(last);
+        return birth == null || birth < beginning(last) ? 0 : birth;
     }
 
     void add(StoredCheckpoint file) {
@@ -148,6 +173,7 @@ public final class ObjectHistory {
         entries.putAll(renamed.entries);
         aborted.putAll(renamed.aborted);
         decisions.putAll(renamed.decisions);
+        firstCalls.putAll(renamed.firstCalls);
         births.addAll(renamed.births);
         ends.addAll(renamed.ends);
     }
@@ -159,7 +185,12 @@ public final class ObjectHistory {
                 .toList();
     }
 
-    private long beginning(long last) {
+    boolean isRemovedAfter(long position) {
+        return ends.higher(position) != null;
+    }
+
+    /** Returns the position of its last tombstone up to a position; 0 if there is none. */
+    long beginning(long last) {
         return Objects.requireNonNullElse(ends.floor(last), 0L);
     }
 
@@ -221,10 +252,13 @@ public final class ObjectHistory {
             used.add(each);
             position = each.last();
         }
+        // A declaration has no time, and precedes the first call. So it alone does not make an object exist.
         boolean exists = packed != null
+                || base.hasState()
                 || position > from
-                || !births.subSet(from, true, last, true).isEmpty()
-                || !entries.subMap(from, true, last, true).isEmpty();
+                || firstCalls.values().stream().anyMatch(each -> each >= from && each <= last)
+                || entries.subMap(from, true, last, true).values().stream()
+                        .anyMatch(each -> !isOfLaterFile(each, counts));
         StoredCheckpoint file = base.file();
         long newestFile = file != null ? file.number() : packed == null ? 0 : packed.file();
         return new Recipe(
@@ -247,6 +281,14 @@ public final class ObjectHistory {
                 packed,
                 each -> each.position() <= last && counts.test(each.snapshot()) && isTrue(each.position(), last),
                 any -> true);
+    }
+
+    /** A directory entry has no time either; its oldest file has one. */
+    private boolean isOfLaterFile(CheckpointDirectory.Entry entry, Predicate<Snapshot> counts) {
+        StoredCheckpoint oldest = entry.checkpoints().isEmpty()
+                ? null
+                : files.get(entry.checkpoints().get(0));
+        return oldest != null && !counts.test(oldest.snapshot());
     }
 
     private boolean isTrue(long position, long last) {

@@ -150,7 +150,8 @@ public final class ObjectImport {
                 UnitRecord.Kind.DECIDED, new UUID(0, 0), System.currentTimeMillis(), name, List.of(), parts);
     }
 
-    private static void write(Store store, PastState state) {
+    /** Removes an object, and creates it again with a state. */
+    static void write(Store store, PastState state) {
         Identity identity = state.object().identity();
         CheckpointDirectory.giveUp(store, List.copyOf(state.object().names()));
         Journal journal = new Journal(store, new LogIndex(), identity.name(), identity.key(), NO_METHODS);
@@ -206,14 +207,14 @@ public final class ObjectImport {
         to.put(from);
     }
 
-    private static void deleteObsolete(Store store) {
+    static void deleteObsolete(Store store) {
         now(store)
                 .objects()
                 .forEach(object ->
                         object.obsoleteAt(store.durable()).forEach(each -> store.deleteSnapshot(each.snapshot())));
     }
 
-    private static Timeline now(Store store) {
+    static Timeline now(Store store) {
         return new Timeline(List.of(store), NOW, Set.of(), 0);
     }
 }

@@ -5,6 +5,7 @@ import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.format.LoggedState;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import java.nio.ByteBuffer;
@@ -115,6 +116,11 @@ public final class PastState {
 
     public ObjectHistory object() {
         return recipe.object();
+    }
+
+    /** Returns whether it has neither values nor calls. */
+    boolean isEmpty() {
+        return header == null && commands.stream().noneMatch(each -> RecordType.isCall(each.type()));
     }
 
     /** Returns null if the commands start from the constructed state. */

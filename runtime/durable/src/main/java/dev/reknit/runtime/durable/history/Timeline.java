@@ -16,6 +16,7 @@ import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.LoggedPart;
 import dev.reknit.runtime.journal.UnitRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.store.DirectAccess;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
@@ -27,10 +28,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -53,6 +57,13 @@ public final class Timeline {
     private final long from;
     private final Predicate<Identity> indexed;
     private final BasePacks packs;
+
+    /** The position from which on the journal is complete. */
+    private final long logFrom;
+
+    /** The positions of the tombstones of erased objects, by the numbers that those had. */
+    private final Map<Long, Long> erasures = new HashMap<>();
+
     private final Map<Identity, ObjectHistory> byName = new LinkedHashMap<>();
     private final Map<Long, ObjectHistory> byNumber = new HashMap<>();
     private final Map<Long, Store> places = new HashMap<>();
@@ -88,6 +99,7 @@ public final class Timeline {
         PackFinder finder = new PackFinder(stores.get(0));
         stores.forEach(store -> store.snapshots().forEach(each -> note(store, each, finder)));
         this.packs = new BasePacks(stores.get(0), finder);
+        this.logFrom = Math.max(stores.get(0).first(), lastLostUpTo(packs.position()) + 1);
         packs.names().forEach((number, identity) -> object(identity, number));
         // Calls stand in the order in which they returned, with the times when they began.
         read(0, record -> {
@@ -105,6 +117,40 @@ public final class Timeline {
                 last = position - 1;
             }
         });
+    }
+
+    /** Returns the records that damage has destroyed: the last position of each range, by its first. */
+    public NavigableMap<Long, Long> lostRecords() {
+        NavigableMap<Long, Long> lost = new TreeMap<>();
+        long next = 0;
+        for (Store each : stores) {
+            DirectAccess access = each.directAccess();
+            if (access != null) {
+                long start = next;
+                access.lostRecords().forEach((first, end) -> {
+                    if (end >= start) {
+                        lost.put(Math.max(first, start), end);
+                    }
+                });
+            }
+            next = each.durable() + 1;
+        }
+        return lost;
+    }
+
+    private long lastLostUpTo(long position) {
+        Map.Entry<Long, Long> range = lostRecords().floorEntry(position);
+        return range == null ? 0 : Math.min(position, range.getValue());
+    }
+
+    /** Returns the position up to which the packs that it starts from replace the journal. */
+    public long packedUpTo() {
+        return packs.position();
+    }
+
+    /** Returns the positions of the tombstones of erased objects, by their numbers; 0 stands for those without one. */
+    public Map<Long, Long> erasures() {
+        return erasures;
     }
 
     private void note(Store store, Snapshot snapshot, PackFinder finder) {
@@ -128,7 +174,7 @@ public final class Timeline {
         }
     }
 
-    /** Commands are not indexed: they are read once it is known which are needed. */
+    /** Commands are only counted: they are read once it is known which are needed. */
     private void note(JournalRecord record) {
         long position = record.position();
         if (record instanceof JournalRecord.Commit redo) {
@@ -144,6 +190,10 @@ public final class Timeline {
                 object(CheckpointHeader.read(part.data().duplicate()).identity(), part.object());
             }
             notePart(part, whole -> find(part.object()).ifPresent(it -> it.add(whole)));
+        } else if (record instanceof JournalRecord.Call call) {
+            find(call.object()).ifPresent(object -> object.called(call.object(), position));
+        } else if (record instanceof JournalRecord.Erasure erasure) {
+            erasures.putAll(erasure.tombstones());
         } else if (record instanceof JournalRecord.Abort abort) {
             find(abort.object()).ifPresent(object -> object.aborted(abort.target(), position));
         } else if (record instanceof JournalRecord.Unit outcome
@@ -281,7 +331,6 @@ public final class Timeline {
         ObjectHistory object = Objects.requireNonNullElseGet(byName.get(identity), () -> new ObjectHistory(identity));
         Instant time = given.isEmpty() && moment.isTime() ? moment.time() : Instant.MAX;
         Recipe recipe = recipe(object, until, time, counts);
-        long logFrom = stores.get(0).first();
         boolean isPruned = logFrom > 1 && until < (time.equals(Instant.MAX) ? logFrom - 1 : firstTimed);
         // That the log has its creation proves nothing then: an earlier object with its key may have been removed.
         return isPruned
@@ -294,7 +343,6 @@ public final class Timeline {
 
     /** The time decides whether a packed entry applies, since a pruned log cannot turn it into a position. */
     private Recipe recipe(ObjectHistory object, long until, Instant time, Predicate<Snapshot> counts) {
-        long logFrom = stores.get(0).first();
         PackedObject packed;
         try {
             packed = packs.find(object);
@@ -345,9 +393,7 @@ public final class Timeline {
      */
     public List<Recipe> withPartners(Identity identity) {
         PackedObject packed = packs.find(object(identity, 0));
-        if (packed != null
-                && packed.lastUnit() > last
-                && last + 1 < stores.get(0).first()) {
+        if (packed != null && packed.lastUnit() > last && last + 1 < logFrom) {
             throw refused(
                     identity,
                     "it has shared a transaction since, whose partners are unknown because the journal was"
@@ -374,6 +420,20 @@ public final class Timeline {
             }
         });
         return List.copyOf(going.values());
+    }
+
+    /** Passes on the objects that each committed transaction has changed together, with its position, in order. */
+    void forEachTransaction(long after, BiConsumer<Long, List<ObjectHistory>> to) {
+        read(after + 1, record -> {
+            UnitRecord unit = unit(record);
+            if (unit != null && unit.kind().isKept() && unit.parts().size() > 1) {
+                to.accept(
+                        record.position(),
+                        unit.parts().stream()
+                                .flatMap(each -> find(each.object()).stream())
+                                .toList());
+            }
+        });
     }
 
     /** Scans the packs for an object whose declaration is pruned. */

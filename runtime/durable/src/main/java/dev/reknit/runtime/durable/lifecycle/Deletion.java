@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.format.RecordErasure;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * Deletes objects for good: nothing of them is in any file of the store afterwards, their names and keys included. The log says first that they are given
@@ -29,6 +31,8 @@ final class Deletion {
 
     /** The same by their numbers in the log. */
     private final Map<Long, Long> numbers = new HashMap<>();
+
+    private final List<LongSupplier> traces = new ArrayList<>();
 
     Deletion(DurableStore store) {
         this.store = store;
@@ -85,6 +89,7 @@ final class Deletion {
      */
     void goOn(Identity identity, Collection<Long> own, long position) {
         identities.put(identity, position);
+        traces.add(() -> JournalRecord.Erasure.append(store.store(), own, position));
         own.forEach(each -> numbers.put(each, position));
         store.contents().discard(store.checkpointIndex().takeBefore(identity, position));
         store.resolver().forget(identity);
@@ -96,6 +101,7 @@ final class Deletion {
      * @throws dev.reknit.runtime.store.StoreException if that fails; the next opening goes on with it
      */
     void end() {
+        traces.stream().mapToLong(LongSupplier::getAsLong).max().ifPresent(store.store()::awaitDurable);
         store.contents().deleteObsolete();
         if (!identities.isEmpty()) {
             store.context().extensions().forEach(each -> each.erase(identities.keySet()));

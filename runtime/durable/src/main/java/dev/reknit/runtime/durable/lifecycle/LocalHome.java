@@ -54,6 +54,7 @@ public final class LocalHome extends StoreHome {
                 .filter(each -> after == null || each.compareTo(after) > 0)
                 .toList();
         List<String> saved = type.page(after, limit, from -> store.contents().keysAfter(from, limit));
+        store.context().reportDamagedPacks();
         return unsaved.isEmpty()
                 ? saved
                 : Stream.concat(unsaved.stream(), saved.stream())

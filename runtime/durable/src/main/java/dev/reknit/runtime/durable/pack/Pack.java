@@ -7,8 +7,10 @@ import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.StoreCorruptException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** One pack, with its index in memory. It is a snapshot to the store, to backups and to shipping. Thread-safe. */
@@ -25,6 +27,9 @@ public final class Pack {
     static final int INDEX = 20;
     static final int TRAILER = 21;
 
+    /** Takes the place of a block that was damaged. */
+    static final int LOST = 22;
+
     /** The trailer begins within so many bytes of the end, even if it is encrypted. */
     private static final int TRAILER_BYTES = 96;
 
@@ -32,6 +37,9 @@ public final class Pack {
     private final Snapshot snapshot;
     private final PackIndex index;
     private final @Nullable StoreCorruptException indexDamage;
+
+    /** The blocks that were found to be damaged. */
+    private final Map<Integer, StoreCorruptException> damagedBlocks = new ConcurrentHashMap<>();
 
     /** A block or other item, and the offset after it. */
     record Item(int type, ByteBuffer data, long next) {}
@@ -77,6 +85,9 @@ public final class Pack {
         if (start < 0 || read(start).type != HEAD) {
             throw damaged(0, "its first record is damaged");
         }
+        if (isPlaceholder(snapshot)) {
+            throw damaged(0, "its index is damaged, and the blocks that it stands for are lost");
+        }
         long at = read(start).next;
         for (Item item = read(at); item.type == BLOCK; item = read(at)) {
             PackBlock block = new PackBlock(item.data);
@@ -109,12 +120,49 @@ public final class Pack {
     }
 
     PackBlock block(int number) {
-        Item item = read(index.offset(number));
-        PackEntry first = item.type == BLOCK ? new PackBlock(item.data.duplicate()).next() : null;
-        if (first == null || !first.identity().equals(index.first(number))) {
-            throw damaged(index.offset(number), "this is not the block that the index names");
+        try {
+            Item item = read(index.offset(number));
+            if (item.type == LOST) {
+                throw damaged(index.offset(number), "this stands in for a damaged block of an earlier pack");
+            }
+            PackEntry first = item.type == BLOCK ? new PackBlock(item.data.duplicate()).next() : null;
+            if (first == null || !first.identity().equals(index.first(number))) {
+                throw damaged(index.offset(number), "this is not the block that the index names");
+            }
+            return new PackBlock(item.data);
+        } catch (StoreCorruptException damage) {
+            damagedBlocks.put(number, damage);
+            throw damage;
         }
-        return new PackBlock(item.data);
+    }
+
+    /** Reads every block, and returns the numbers of the damaged ones in order. */
+    List<Integer> findDamagedBlocks() {
+        for (int i = 0; i < index.blocks(); i++) {
+            try {
+                block(i);
+            } catch (StoreCorruptException noted) {
+                // It is in damagedBlocks now.
+            }
+        }
+        return damagedBlocks.keySet().stream().sorted().toList();
+    }
+
+    /** Returns the damage of some block that could not be read so far; null if all could. */
+    public @Nullable StoreCorruptException blockDamage() {
+        return damagedBlocks.values().stream().findAny().orElse(null);
+    }
+
+    /** Returns whether a block that could not be read may have the entry of an object. */
+    boolean mayHaveLost(Identity identity) {
+        return !damagedBlocks.isEmpty()
+                && index.mayHave(identity)
+                && damagedBlocks.containsKey(index.blockOf(identity));
+    }
+
+    /** Returns whether a snapshot that has a pack's head is a {@linkplain PackErasure placeholder} for lost blocks. */
+    public static boolean isPlaceholder(Snapshot snapshot) {
+        return snapshot.position() == 0;
     }
 
     private StoreCorruptException damaged(long offset, String text) {

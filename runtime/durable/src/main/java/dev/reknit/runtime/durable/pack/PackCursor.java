@@ -51,6 +51,24 @@ public final class PackCursor {
             return true;
         }
 
+        /** Reads no block but the one that may have the entry. */
+        @Nullable
+        PackEntry find(Identity identity) {
+            int wanted = pack.index().mayHave(identity) ? pack.index().blockOf(identity) : -1;
+            if (wanted < 0) {
+                return null;
+            }
+            if (wanted != number) {
+                block = pack.block(wanted);
+                number = wanted;
+                entry = block.next();
+            }
+            while (entry != null && Identity.ORDER.compare(entry.identity(), identity) < 0) {
+                entry = block.next();
+            }
+            return entry != null && entry.identity().equals(identity) ? entry : null;
+        }
+
         @Nullable
         PackEntry seek(Identity identity) {
             int wanted = pack.index().blockOf(identity);
@@ -87,27 +105,49 @@ public final class PackCursor {
 
     /** Looks up objects in ascending order, reading each block once. Not to be mixed with {@link #next}. */
     public @Nullable PackEntry find(Identity identity) {
+        PackEntry found = null;
         for (Position each : positions) {
-            PackEntry entry = each.pack.index().mayHave(identity) ? each.seek(identity) : null;
-            if (entry != null && entry.identity().equals(identity)) {
-                return entry;
+            found = join(found, each.find(identity));
+            if (found != null && !found.isContinuation()) {
+                return found;
+            }
+        }
+        return found == null ? null : found.over(null);
+    }
+
+    static @Nullable PackEntry join(@Nullable PackEntry newer, @Nullable PackEntry older) {
+        return newer == null ? older : older == null ? newer : newer.over(older);
+    }
+
+    /**
+     * Returns the next entry; null at the end. It may be a tombstone, or a continuation whose older entry is damaged or
+     * in other packs. An entry that a skipped block may supersede is left out.
+     */
+    public @Nullable PackEntry next() {
+        for (Identity least = least(); least != null; least = least()) {
+            PackEntry found = null;
+            boolean isHidden = false;
+            for (Position each : positions) {
+                if (each.entry != null && each.entry.identity().equals(least)) {
+                    found = isHidden ? found : join(found, each.entry);
+                    each.entry = null;
+                } else {
+                    isHidden |= each.pack.mayHaveLost(least);
+                }
+            }
+            if (found != null) {
+                return found;
             }
         }
         return null;
     }
 
-    /** Returns the next entry, which may be a tombstone; null at the end. */
-    public @Nullable PackEntry next() {
-        PackEntry least = null;
+    private @Nullable Identity least() {
+        Identity least = null;
         for (Position each : positions) {
             PackEntry entry = each.peek();
-            if (entry != null && (least == null || Identity.ORDER.compare(entry.identity(), least.identity()) < 0)) {
-                least = entry;
-            }
-        }
-        for (Position each : positions) {
-            if (least != null && each.entry != null && each.entry.identity().equals(least.identity())) {
-                each.entry = null;
+            if (entry != null && (least == null || Identity.ORDER.compare(entry.identity(), least) < 0)) {
+                least = entry.identity();
             }
         }
         return least;

@@ -20,4 +20,26 @@ public record PackEntry(Identity identity, boolean mayHaveMessages, ByteBuffer c
     public @Nullable PackedObject decode() {
         return isTombstone() ? null : PackedObject.decode(this);
     }
+
+    /**
+     * Returns whether this entry only adds records to the object's entry in an older pack. Compaction writes such an entry
+     * when the older one is in a damaged block, so that nothing is lost if a repair brings that block back.
+     */
+    public boolean isContinuation() {
+        if (isTombstone()) {
+            return false;
+        }
+        ByteBuffer from = body.duplicate();
+        PackBytes.number(from);
+        return PackBytes.number(from) == PackedObject.CONTINUES;
+    }
+
+    /** Returns the effective entry, given that of the next older pack which has one; null if none has. */
+    public PackEntry over(@Nullable PackEntry older) {
+        return isContinuation()
+                ? PackedObject.decode(this)
+                        .after(older == null ? null : older.decode())
+                        .encode()
+                : this;
+    }
 }

@@ -40,7 +40,12 @@ public final class PackFinder {
 
     /** Opens the newest pack and those that it builds on, as far as they can be read. */
     public Packs open() {
-        if (heads.isEmpty()) {
+        // A crash during an erasure may leave a placeholder that no pack builds on yet.
+        Head newest = heads.descendingMap().values().stream()
+                .filter(each -> !Pack.isPlaceholder(each.snapshot))
+                .findFirst()
+                .orElse(null);
+        if (newest == null) {
             return packs;
         }
         DirectAccess access = store.directAccess();
@@ -50,11 +55,17 @@ public final class PackFinder {
                             + " Extend ForwardingStore, and leave that method alone.",
                     null);
         }
-        Head newest = heads.lastEntry().getValue();
+        Snapshot tombstones = null;
+        Head base = newest.bases.isEmpty() ? null : heads.get(newest.bases.get(0));
+        if (base != null && base.snapshot.position() == newest.snapshot.position()) {
+            tombstones = newest.snapshot;
+            heads.remove(tombstones.number());
+            newest = base;
+        }
         List<Pack> all = new ArrayList<>();
         open(newest.snapshot.number(), access, all);
         newest.bases.forEach(each -> open(each, access, all));
-        packs = new Packs(List.copyOf(all), newest.snapshot.position());
+        packs = new Packs(List.copyOf(all), newest.snapshot.position(), tombstones);
         return packs;
     }
 
@@ -92,6 +103,20 @@ public final class PackFinder {
             all.add(missing(announcedNumber));
         }
         return all;
+    }
+
+    /** Returns the blocks that were lost when an erasure rewrote their packs. The rest of the store is usable. */
+    public List<Flaw> lostBlocks() {
+        return packs.snapshots().stream()
+                .filter(Pack::isPlaceholder)
+                .map(each -> Flaw.damaged(
+                        Snapshot.file(each.number()), 0, "this stands in for the damaged blocks of an earlier pack"))
+                .toList();
+    }
+
+    /** Returns the position up to which the journal last announced packs, after it was read. */
+    public long announcedPosition() {
+        return announcedPosition;
     }
 
     /** Returns the number of the pack that the log announces, if that is needed and was not found; else 0. */

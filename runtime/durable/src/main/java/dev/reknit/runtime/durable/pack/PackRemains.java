@@ -135,6 +135,16 @@ public final class PackRemains {
                 .toList();
     }
 
+    /** Returns about how many entries are unreadable; {@link Integer#MAX_VALUE} if nothing says so. */
+    public long lostEntries() {
+        if (gaps.isEmpty()) {
+            return 0;
+        }
+        return index == null
+                ? Integer.MAX_VALUE
+                : Math.max(1, entries * (index.blocks() - blocks.size()) / index.blocks());
+    }
+
     public long maxEntries() {
         return entries;
     }

@@ -38,6 +38,9 @@ public record PackedObject(
         List<Carried> records,
         boolean mayHaveMessages) {
 
+    /** The floor of a {@linkplain PackEntry#isContinuation continuation}. Releases that do not know it refuse the object. */
+    public static final long CONTINUES = Long.MAX_VALUE;
+
     /** A log record at its original position. */
     public record Carried(long position, int type, ByteBuffer data) {}
 
@@ -98,6 +101,26 @@ public record PackedObject(
                 to.read(each.position, each.type, each.data.duplicate());
             }
         }
+    }
+
+    /** Joins this continuation with the entry that it continues; null if the object had none. */
+    PackedObject after(@Nullable PackedObject older) {
+        if (older == null) {
+            return new PackedObject(identity, number, 0, 0, last, millis, lastUnit, null, records, true);
+        }
+        List<Carried> all = new ArrayList<>(older.records);
+        all.addAll(records);
+        return new PackedObject(
+                identity,
+                number,
+                older.floor,
+                older.file,
+                last,
+                Math.max(millis, older.millis),
+                Math.max(lastUnit, older.lastUnit),
+                older.image,
+                all,
+                true);
     }
 
     public PackEntry encode() {

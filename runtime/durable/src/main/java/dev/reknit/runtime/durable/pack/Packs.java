@@ -4,15 +4,16 @@ import dev.reknit.Durability;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.RecordType;
-import dev.reknit.runtime.store.SnapshotOutput;
+import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreCorruptException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +21,15 @@ import org.jspecify.annotations.Nullable;
  * switches from one set to the next atomically. Immutable.
  *
  * @param all newest first
+ * @param tombstones a {@linkplain TombstoneCopy second copy} of their tombstones, which only a repair reads; or null
  */
-public record Packs(List<Pack> all, long position) {
+public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones) {
     /** Those of a store that was never compacted. */
     public static final Packs NONE = new Packs(List.of(), 0);
+
+    public Packs(List<Pack> all, long position) {
+        this(all, position, null);
+    }
 
     /** Returns null if an object has no entry, or was removed. */
     public @Nullable PackedObject find(Identity identity) {
@@ -31,15 +37,31 @@ public record Packs(List<Pack> all, long position) {
         return entry == null ? null : entry.decode();
     }
 
-    /** Returns the newest entry of an object, or null. */
+    /** Returns the effective entry of an object, or null. */
     public @Nullable PackEntry entry(Identity identity) {
+        PackEntry found = null;
         for (Pack each : all) {
-            PackEntry entry = each.find(identity);
-            if (entry != null) {
-                return entry;
+            found = PackCursor.join(found, each.find(identity));
+            if (found != null && !found.isContinuation()) {
+                return found;
             }
         }
-        return null;
+        return found == null ? null : found.over(null);
+    }
+
+    /** Returns whether an object has an entry, or may have one in a damaged block. */
+    public boolean mayHave(Identity identity) {
+        try {
+            return entry(identity) != null;
+        } catch (StoreCorruptException damaged) {
+            return true;
+        }
+    }
+
+    /** Returns their files. */
+    public List<Snapshot> snapshots() {
+        return Stream.concat(Stream.ofNullable(tombstones), all.stream().map(Pack::snapshot))
+                .toList();
     }
 
     /** Passes on all objects of intact blocks, in order. */
@@ -64,20 +86,34 @@ public record Packs(List<Pack> all, long position) {
                             && index.first(i).name().compareTo(previous.name()) <= 0;
                     i++) {
                 if (index.mayHaveMessages(i)) {
-                    addWithMessages(pack.block(i), previous, found);
+                    addWithMessages(pack, i, previous, found);
                 }
             }
         }
         return found;
     }
 
-    private void addWithMessages(PackBlock block, Identity previous, List<Identity> to) {
+    private void addWithMessages(Pack pack, int number, Identity previous, List<Identity> to) {
+        PackBlock block;
+        try {
+            block = pack.block(number);
+        } catch (StoreCorruptException damaged) {
+            return; // Its objects cannot be loaded, and must not hold up the messages of the others.
+        }
         for (PackEntry each = block.next(); each != null; each = block.next()) {
             if (each.mayHaveMessages()
                     && Identity.ORDER.compare(each.identity(), previous) > 0
-                    && Objects.requireNonNull(entry(each.identity())).mayHaveMessages()) {
+                    && mayHaveMessages(each.identity())) {
                 to.add(each.identity());
             }
+        }
+    }
+
+    private boolean mayHaveMessages(Identity identity) {
+        try {
+            return Objects.requireNonNull(entry(identity)).mayHaveMessages();
+        } catch (StoreCorruptException damaged) {
+            return false;
         }
     }
 
@@ -100,19 +136,6 @@ public record Packs(List<Pack> all, long position) {
             }
         });
         return names;
-    }
-
-    /** Writes all entries, except for some, as one pack. */
-    public void rewrite(SnapshotOutput output, Set<Identity> except, Map<Long, Identity> names) {
-        PackWriter writer = new PackWriter(
-                output, List.of(), all.stream().mapToLong(Pack::entries).sum());
-        PackCursor cursor = new PackCursor(all);
-        for (PackEntry each = cursor.next(); each != null; each = cursor.next()) {
-            if (!except.contains(each.identity())) {
-                writer.add(each);
-            }
-        }
-        writer.finish(names);
     }
 
     /** Appends the record that lets a later reader notice if the newest pack is missing; returns its position. */

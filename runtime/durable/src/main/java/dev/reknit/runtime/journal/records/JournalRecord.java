@@ -1,12 +1,18 @@
 package dev.reknit.runtime.journal.records;
 
+import dev.reknit.Durability;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.LoggedPart;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
 import dev.reknit.runtime.store.RecordReader;
+import dev.reknit.runtime.store.Store;
 import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +41,7 @@ public sealed interface JournalRecord {
             case RecordType.UNIT -> new Unit(position, UnitRecord.read(data.duplicate()));
             case RecordType.COMMIT -> new Commit(position, CommitRecord.read(data));
             case RecordType.PACKS -> new NewestPack(position, data.getLong(at), data.getLong(at + Long.BYTES));
+            case Erasure.TYPE -> Erasure.read(position, data.duplicate());
             default -> new Other(position, type);
         };
     }
@@ -243,6 +250,38 @@ public sealed interface JournalRecord {
      * @param packedUpTo the position up to which the packs replace the journal
      */
     record NewestPack(long position, long number, long packedUpTo) implements JournalRecord {}
+
+    /**
+     * The only trace of erased objects, so that a restore does not bring them back from an older copy.
+     *
+     * @param tombstones the position of each object's tombstone, by its number; 0 stands for those that had none
+     */
+    record Erasure(long position, Map<Long, Long> tombstones) implements JournalRecord {
+        private static final int TYPE = 13;
+
+        /** Takes the place of an object's number, which releases that do not know this type look for. */
+        private static final long NO_OBJECT = -1;
+
+        private static Erasure read(long position, ByteBuffer from) {
+            Map<Long, Long> tombstones = new HashMap<>();
+            for (from.getLong(); from.hasRemaining(); ) {
+                tombstones.put(from.getLong(), from.getLong());
+            }
+            return new Erasure(position, tombstones);
+        }
+
+        /** Appends the trace of one object, and returns its position. */
+        public static long append(Store store, Collection<Long> numbers, long tombstone) {
+            return store.append(
+                    TYPE,
+                    to -> {
+                        to.putLong(NO_OBJECT);
+                        (numbers.isEmpty() ? List.of(0L) : numbers)
+                                .forEach(each -> to.putLong(each).putLong(tombstone));
+                    },
+                    Durability.ASYNC);
+        }
+    }
 
     /** A record that says nothing about objects: of another part of the runtime, or of a later version. */
     record Other(long position, int type) implements JournalRecord {}

@@ -1,0 +1,53 @@
+package dev.reknit.cli.repair;
+
+import dev.reknit.cli.inspect.Findings;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.store.internal.StagedFolder;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A repair that is staged and verified, and that has not changed the store yet.
+ *
+ * @param steps what it does, in sentences
+ * @param losses what is lost for good, in sentences; empty if nothing is
+ * @param lost the objects of which nothing usable is left
+ * @param restored the damaged files whose data comes from a copy, each with the number of the backup; 0 for a site
+ * @param after the state of the store once it is committed
+ * @param weight about how many objects lose data, to compare plans
+ */
+public record RepairPlan(
+        StagedFolder staged,
+        List<String> steps,
+        List<String> losses,
+        List<Identity> lost,
+        Map<String, Long> restored,
+        Findings after,
+        long weight) {
+    /** Returns whether the repaired store has all acknowledged data. */
+    public boolean isLossless() {
+        return losses.isEmpty() && !after.isDamaged();
+    }
+
+    public void print(PrintWriter out) {
+        out.println("Repairing it means:");
+        steps.forEach(each -> out.println("- " + each));
+        staged.discarded().forEach(each -> out.println("- " + each + " is set aside as " + each + ".damaged"));
+        losses.forEach(each -> out.println("- " + each));
+        if (isLossless()) {
+            out.println("- nothing is lost");
+        }
+    }
+
+    public Map<String, Object> asMap() {
+        Map<String, Object> map = new LinkedHashMap<>();
+        map.put("first", after.verification().first());
+        map.put("last", after.verification().last());
+        map.put("steps", steps);
+        map.put("files", staged.discarded());
+        map.put("losses", losses);
+        return map;
+    }
+}

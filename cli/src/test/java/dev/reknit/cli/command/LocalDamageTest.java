@@ -1,0 +1,124 @@
+package dev.reknit.cli.command;
+
+import static dev.reknit.cli.PackedStore.damage;
+import static dev.reknit.cli.PackedStore.files;
+import static dev.reknit.cli.PackedStore.town;
+import static dev.reknit.cli.Shops.fileWith;
+import static dev.reknit.cli.Shops.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.cli.ConfiguredStore;
+import dev.reknit.cli.PackedStore;
+import dev.reknit.cli.Shelf;
+import dev.reknit.cli.Shop;
+import dev.reknit.cli.Shops;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One bad block, or a bad segment that recovery does not need, stops nothing else. */
+@Timeout(120)
+class LocalDamageTest {
+    private static final int SHOPS = 100;
+
+    private final Shops shops = new Shops();
+
+    @TempDir
+    Path root;
+
+    private Path folder;
+
+    @BeforeEach
+    void name() {
+        folder = root.resolve("store");
+    }
+
+    /** Checks the listed shops, and that each other one fails to load instead of starting empty. */
+    private void assertOnlyOneBlockFails() {
+        Map<String, Integer> found = PackedStore.load();
+        assertThat(shops.sales).containsAllEntriesOf(found);
+        assertThat(found).hasSizeGreaterThan(SHOPS / 2).doesNotContainKey(town(50));
+        for (String each : shops.sales.keySet()) {
+            if (!found.containsKey(each)) {
+                assertThatThrownBy(() -> new Shop(each)).hasMessageContaining("--from");
+            }
+        }
+    }
+
+    @Test
+    void damagedBlock_stopsNeitherPagingNorCompactionNorErasure() throws IOException {
+        ConfiguredStore store = ConfiguredStore.in(folder);
+        store.run(() -> {
+            shops.sellInAll(SHOPS);
+            Shops.compact();
+        });
+        damage(fileWith(folder, ".snapshot", town(50)), town(50));
+        Path oldestSegment = files(folder, ".log").get(0);
+
+        store.run(() -> {
+            shops.sell(IntStream.range(SHOPS, 2 * SHOPS).toArray());
+            Shops.compact();
+            assertThat(oldestSegment).doesNotExist();
+            assertOnlyOneBlockFails();
+            shops.delete(1);
+            shops.sell(2);
+            Shops.compact();
+            shops.delete(2);
+        });
+
+        assertThatThrownBy(() -> fileWith(folder, "", town(1))).isInstanceOf(NullPointerException.class);
+        store.run(this::assertOnlyOneBlockFails);
+        run(1, "verify", folder);
+        assertThat(run(1, "repair", folder, "--yes")).contains(" to before ");
+        run(0, "verify", folder);
+        assertThat(shops.sales).containsAllEntriesOf(Shops.in(folder));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void badSegmentThatThePacksReplace_stopsNothing(boolean isDeleted) throws IOException {
+        Path backups = root.resolve("backups");
+        ConfiguredStore store =
+                ConfiguredStore.in(folder).with("backup.to", backups).with("backup.every", "1h");
+        store.run(() -> {
+            shops.sell(0);
+            Shops.backUp();
+            shops.sellInAll(20);
+            Shops.compact();
+            shops.sell(1);
+        });
+        Path retained = files(folder, ".log").get(0);
+        if (isDeleted) {
+            Files.delete(retained);
+        } else {
+            damage(retained, town(10));
+        }
+        run(1, "verify", folder);
+
+        store.run(() -> {
+            assertThat(PackedStore.load()).isEqualTo(shops.sales);
+            Shops.backUp();
+            shops.delete(2);
+            Shops.compact();
+        });
+
+        run(0, "verify", folder);
+        assertThat(Shops.in(folder)).isEqualTo(shops.sales);
+        long end = PackedStore.json(Shelf.run("backups", backups, "--json"))
+                .get(0)
+                .findValues("position")
+                .get(1)
+                .asLong();
+        assertThat(run(3, "restore", backups, "--to", root.resolve("past"), "--at", end - 1))
+                .contains("as it was then");
+    }
+}

@@ -1,0 +1,205 @@
+package dev.reknit.cli.command;
+
+import static dev.reknit.cli.PackedStore.damage;
+import static dev.reknit.cli.PackedStore.files;
+import static dev.reknit.cli.PackedStore.town;
+import static dev.reknit.cli.Shops.fileWith;
+import static dev.reknit.cli.Shops.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.cli.ConfiguredStore;
+import dev.reknit.cli.Shop;
+import dev.reknit.cli.Shops;
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.store.DiskFolder;
+import dev.reknit.runtime.store.Folder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code repair --from} restores the last good copy, and continues it with the store's own journal. */
+@Timeout(120)
+class RepairFromCopyTest {
+    private static final int SHOPS = 100;
+
+    private final Shops shops = new Shops();
+    private Path root;
+    private Path folder;
+    private Path backups;
+
+    @BeforeEach
+    void name(@TempDir Path own) {
+        root = own;
+        folder = root.resolve("store");
+        backups = root.resolve("backups");
+    }
+
+    private ConfiguredStore scheduled() {
+        return ConfiguredStore.in(folder).with("backup.to", backups).with("backup.every", "1h");
+    }
+
+    /** Leaves a pack that no backup has. */
+    private void fill(Runnable afterBackup) {
+        scheduled().run(() -> {
+            shops.sellInAll(SHOPS);
+            Shops.compact();
+            Shops.backUp();
+            shops.sellInAll(SHOPS);
+            afterBackup.run();
+            Shops.compact();
+            shops.sell(1, 50);
+        });
+    }
+
+    private void assertRepairedFrom(Path copy) {
+        assertThat(run(0, "repair", folder, "--from", copy, "--yes")).contains("Repaired without loss");
+        run(0, "verify", folder);
+        assertThat(Shops.in(folder)).isEqualTo(shops.sales);
+    }
+
+    @Test
+    void packThatNoBackupHas_isRebuiltWhereverTheFolderIsNow() throws IOException {
+        fill(() -> shops.remove(51));
+        folder = Files.move(folder, root.resolve("mounted elsewhere"));
+        damage(fileWith(folder, ".snapshot", town(50)), town(50));
+        List<Path> before = files(folder, "");
+
+        assertThat(run(1, "verify", folder, "--from", backups)).contains("backup 1 is restored", "nothing is lost");
+        assertThat(files(folder, "")).isEqualTo(before);
+        assertRepairedFrom(backups);
+    }
+
+    @Test
+    void deletedObject_doesNotComeBackFromTheBackup() throws IOException {
+        fill(() -> shops.delete(51));
+        Files.delete(fileWith(folder, ".snapshot", town(50)));
+
+        assertRepairedFrom(backups);
+
+        assertThatThrownBy(() -> fileWith(folder, "", town(51))).isInstanceOf(NullPointerException.class);
+    }
+
+    @Test
+    void checkpointThatNoBackupHas_isRebuiltFromTheJournal() throws IOException {
+        fill(() -> {
+            Shop shop = new Shop(town(7));
+            shop.sell("saffron", 1);
+            Checkpoints.checkpoint(shop);
+            Checkpoints.release(shop);
+        });
+        Files.delete(fileWith(folder, ".snapshot", "saffron"));
+
+        assertRepairedFrom(backups);
+    }
+
+    @Test
+    void damagedRecord_comesFromTheBackup_andLaterOnesFromTheStore() throws IOException {
+        ConfiguredStore.in(folder).run(() -> shops.sell(1, 2));
+        Shops.backUp(folder, backups);
+        ConfiguredStore.in(folder).run(() -> shops.sell(2, 3));
+        damage(files(folder, ".log").get(0), town(1));
+
+        assertRepairedFrom(backups);
+    }
+
+    @Test
+    void truncatedSegment_getsTheRecordsOfTheBackup_andItsUnknownEndIsReported() throws IOException {
+        ConfiguredStore.in(folder).run(() -> shops.sellInAll(10));
+        Shops.backUp(folder, backups);
+        Path segment = files(folder, ".log").get(0);
+        Files.write(segment, Arrays.copyOf(Files.readAllBytes(segment), 1000));
+
+        assertThat(run(1, "repair", folder, "--from", backups, "--yes")).contains("the end of the journal is missing");
+
+        assertThat(Shops.in(folder)).isEqualTo(shops.sales);
+    }
+
+    @Test
+    void shippedSite_repairsAPack() throws IOException {
+        Path site = Files.createDirectory(root.resolve("site"));
+        ConfiguredStore.in(folder).with("ship.to", site).run(() -> {
+            shops.sellInAll(SHOPS);
+            Shops.compact();
+            shops.sell(50);
+        });
+        damage(fileWith(folder, ".snapshot", town(50)), town(50));
+
+        assertRepairedFrom(site);
+    }
+
+    @Test
+    void blockThatWasDamagedDuringACompaction_getsItsLaterChangesBack() throws IOException {
+        ConfiguredStore.in(folder).run(() -> {
+            shops.sellInAll(SHOPS);
+            Shops.compact();
+        });
+        Shops.backUp(folder, backups);
+        ConfiguredStore.in(folder).run(() -> shops.sellInAll(SHOPS));
+        damage(fileWith(folder, ".snapshot", town(50)), town(50));
+        for (int i = 0; i < 2; i++) {
+            ConfiguredStore.in(folder).run(() -> {
+                shops.sell(1);
+                Shops.compact();
+            });
+        }
+
+        assertRepairedFrom(backups);
+    }
+
+    @Test
+    void backupOfAnAbandonedHistory_isNotUsed() throws IOException {
+        ConfiguredStore.in(folder).run(() -> shops.sell(1));
+        Shops.backUp(folder, backups);
+        ConfiguredStore.in(folder).run(() -> new Shop("abandoned").sell("rice", 1));
+        Shops.backUp(folder, backups);
+        run(0, "restore", backups, "--backup", 1, "--to", folder, "--replace");
+        ConfiguredStore.in(folder).run(() -> shops.sell(2, 3));
+        damage(files(folder, ".log").get(0), town(2));
+        shops.sales.remove(town(2));
+
+        assertThat(run(1, "repair", folder, "--from", backups, "--yes"))
+                .contains("is unreadable")
+                .doesNotContain("backup 2");
+
+        assertThat(Shops.in(folder)).isEqualTo(shops.sales);
+    }
+
+    @Test
+    void backupsOfAnotherStore_areRejected() throws IOException {
+        ConfiguredStore.in(root.resolve("other")).run(() -> shops.sell(1));
+        Shops.backUp(root.resolve("other"), backups);
+        ConfiguredStore.in(folder).run(() -> shops.sell(1, 2));
+        damage(files(folder, ".log").get(0), town(1));
+
+        assertThat(run(3, "repair", folder, "--from", backups, "--yes")).contains("There is no copy of the store");
+    }
+
+    @Test
+    void api_restoresTheFilesThatBackupsHave() throws IOException {
+        ConfiguredStore.in(folder).run(() -> {
+            shops.sellInAll(20);
+            Shops.compact();
+            shops.sell(30, 31);
+        });
+        Shops.backUp(folder, backups);
+        damage(fileWith(folder, ".snapshot", town(5)), town(5));
+        damage(fileWith(folder, ".log", town(30)), town(30));
+
+        try (BackupRepository repository = BackupRepository.open(backups);
+                Folder store = DiskFolder.open(folder)) {
+            String source = repository.backups().get(0).source();
+            assertThat(repository.mendStore(store, source, List.of(), false)).hasSize(2);
+            assertThat(repository.mendStore(store, source, List.of(), true)).hasSize(2);
+        }
+
+        assertThat(Shops.in(folder)).isEqualTo(shops.sales);
+    }
+}

@@ -1,0 +1,120 @@
+package dev.reknit.runtime.durable.history;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.format.DirectoryItem;
+import dev.reknit.runtime.durable.format.RecordErasure;
+import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.pack.PackErasure;
+import dev.reknit.runtime.durable.pack.Packs;
+import dev.reknit.runtime.journal.Declaration;
+import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.FolderStore;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreFiles;
+import dev.reknit.runtime.store.StoreView;
+import dev.reknit.runtime.store.internal.ForwardingFolder;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repeats erasures in a store that was put together from older copies, which still had the objects. The journal names
+ * them only by their {@linkplain JournalRecord.Erasure numbers}. For one use, on a store that nobody has open.
+ */
+public final class ErasedObjects {
+    /** The positions of the tombstones. */
+    private final Map<Long, Long> numbers = new HashMap<>();
+
+    private final Map<Identity, Long> identities = new HashMap<>();
+    private final Set<Identity> packed = new HashSet<>();
+    private final Set<Long> seen = new HashSet<>();
+    private long lastUnnumbered;
+
+    private ErasedObjects() {}
+
+    /**
+     * Erases all that the files have of such objects.
+     *
+     * @return the position of the last erasure that cannot be repeated, since its object had no number; 0 for none
+     */
+    public static long eraseAgain(Folder folder, @Nullable KeyProvider keys) throws IOException {
+        ErasedObjects erased = new ErasedObjects();
+        try (StoreView view = StoreView.of(ForwardingFolder.borrow(folder), keys)) {
+            view.read(view.first(), JournalRecord.reader(erased::noteErasure));
+            if (!erased.numbers.isEmpty()) {
+                erased.findRemains(view);
+            }
+        }
+        if (!erased.seen.isEmpty()) {
+            StoreFiles.erase(folder, 0, keys, RecordErasure.ofObjects(erased.identities, erased.numbers));
+            try (FolderStore store =
+                    FolderStore.open(ForwardingFolder.borrow(folder), StoreFiles.settings(folder, keys))) {
+                erased.eraseFiles(store);
+            }
+        }
+        return erased.lastUnnumbered;
+    }
+
+    private void noteErasure(JournalRecord record) {
+        if (record instanceof JournalRecord.Erasure erasure) {
+            numbers.putAll(erasure.tombstones());
+            lastUnnumbered = Math.max(lastUnnumbered, Objects.requireNonNullElse(numbers.remove(0L), 0L));
+        }
+    }
+
+    private void findRemains(Store store) {
+        StoreIndex index = new StoreIndex(store)
+                .build(file -> note(file.header().number(), file.owner()), JournalRecord.reader(this::noteRecord));
+        index.leases().current().forEachIntact(each -> {
+            if (note(each.number(), each.identity())) {
+                packed.add(each.identity());
+            }
+        });
+    }
+
+    private void noteRecord(JournalRecord record) {
+        if (record instanceof JournalRecord.Declared declared && numbers.containsKey(declared.object())) {
+            Declaration declaration = declared.declaration();
+            note(declared.object(), new Identity(declaration.name(), declaration.key()));
+        } else if (record instanceof JournalRecord.OfObject own && numbers.containsKey(own.object())) {
+            seen.add(own.object());
+        } else if (record instanceof JournalRecord.Commit redo) {
+            redo.commit().sections().stream()
+                    .filter(each -> each.isInline() && numbers.containsKey(each.object()))
+                    .forEach(each -> seen.add(each.object()));
+        }
+        for (DirectoryItem each : DirectoryItem.in(record)) {
+            if (each.entry() != null) {
+                note(each.entry().number(), each.identity());
+            }
+        }
+    }
+
+    /** Returns whether the number is that of an erased object. */
+    private boolean note(long number, Identity identity) {
+        Long tombstone = numbers.get(number);
+        if (tombstone != null) {
+            seen.add(number);
+            identities.merge(identity, tombstone, Math::max);
+        }
+        return tombstone != null;
+    }
+
+    private void eraseFiles(Store store) {
+        StoreIndex index = new StoreIndex(store).build(file -> {}, (position, type, data) -> {});
+        identities.forEach((identity, tombstone) -> index.discard(index.files().takeBefore(identity, tombstone)));
+        Packs before = index.leases().current();
+        Map<Long, Identity> names = new HashMap<>(before.names(store));
+        if (names.keySet().removeAll(numbers.keySet()) || !packed.isEmpty()) {
+            PackErasure.rewrite(store, before, packed, names, index::open).announce(store);
+            before.snapshots().forEach(index::discard);
+        }
+        index.deleteObsolete();
+    }
+}

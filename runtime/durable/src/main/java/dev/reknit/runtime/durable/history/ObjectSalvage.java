@@ -1,0 +1,234 @@
+package dev.reknit.runtime.durable.history;
+
+import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.format.RecoveryRule;
+import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.store.Store;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings each object of a store that has lost files or records to the last state that the remains prove. Objects that
+ * miss nothing are not touched. For one use, on a store whose remaining files are intact and that no application has
+ * open. It is not atomic, so the caller stages it.
+ *
+ * <p>An object's history breaks where a commit builds on a missing state, or where the hash of its commands jumps across
+ * lost records. It is rewritten with its state before that. A transaction after the break cannot be kept for it, so its
+ * partners are rolled back to before that transaction too, transitively.
+ */
+public final class ObjectSalvage {
+    private static final int BATCH = 200;
+
+    /** The other bits of a command's hash may be combined with a hash of the values that it wrote. */
+    private static final long CHAINED_BITS = (1 << 24) - 1;
+
+    private static final long UNBROKEN = Long.MAX_VALUE;
+
+    private final Store store;
+    private final Timeline timeline;
+    private final NavigableMap<Long, Long> lostRecords;
+
+    /** The states to write, by object; null for an object of which nothing usable is left. */
+    private final Map<Identity, ObjectHistory.@Nullable Recipe> rewritten = new TreeMap<>(Identity.ORDER);
+
+    /** The objects that miss lost records, with the last position that counts for them. */
+    private final Map<ObjectHistory, Long> cuts = new HashMap<>();
+
+    private final NavigableMap<Identity, String> losses = new TreeMap<>(Identity.ORDER);
+
+    /**
+     * The result.
+     *
+     * @param losses for each object that continues from an older state, what it has lost, as the end of a sentence
+     * @param lost the objects of which nothing usable is left. The caller removes them
+     */
+    public record Result(NavigableMap<Identity, String> losses, List<Identity> lost) {}
+
+    private ObjectSalvage(Store store) {
+        this.store = store;
+        this.timeline = ObjectImport.now(store);
+        this.lostRecords = new TreeMap<>(timeline.lostRecords());
+        lostRecords.values().removeIf(each -> each <= timeline.packedUpTo());
+    }
+
+    /**
+     * Salvages the objects of a store.
+     *
+     * @param unrecoverable the objects for which recovery finds no base
+     * @param missingFiles the objects that miss a checkpoint file
+     */
+    public static Result run(Store store, Set<Identity> unrecoverable, Set<Identity> missingFiles) {
+        ObjectSalvage salvage = new ObjectSalvage(store);
+        List<ObjectHistory.Recipe> withCalls = new ArrayList<>();
+        salvage.timeline
+                .identities(each -> !each.records().isEmpty() || !each.isSelfContained())
+                .forEachOrdered(each ->
+                        salvage.check(each, unrecoverable.contains(each), missingFiles.contains(each), withCalls));
+        salvage.forEachState(withCalls, salvage::checkCalls);
+        salvage.rollBackPartners();
+        return salvage.write();
+    }
+
+    private void check(
+            Identity identity, boolean isUnrecoverable, boolean missesFile, List<ObjectHistory.Recipe> withCalls) {
+        ObjectHistory.Recipe recipe = timeline.of(identity, timeline.last(), any -> true);
+        ObjectHistory.Recipe usable = upToBreak(recipe, isUnrecoverable || missesFile);
+        if (usable.last() < recipe.last()) {
+            cut(usable, "loses its changes from position " + (usable.last() + 1) + " to " + recipe.position());
+        } else if (isUnrecoverable) {
+            rewritten.put(identity, recipe);
+        }
+        if ((isUnrecoverable || missesFile) && !(recipe.isKnown() && recipe.isCertain())) {
+            losses.putIfAbsent(
+                    identity, "continues from an older checkpoint, and may lose changes that are not in the journal");
+        }
+        if (rewritten.containsKey(identity)
+                && !usable.hasCheckpoint()
+                && !timeline.of(identity, usable.last(), any -> true).isKnown()) {
+            rewritten.put(identity, null);
+        } else if (recipe.object().hasCalls() && isLostBetween(usable.position(), usable.last() + 1)) {
+            withCalls.add(usable);
+        }
+    }
+
+    /** Returns the part of a recipe before its first logged state that is incomplete or lacks its base. */
+    private ObjectHistory.Recipe upToBreak(ObjectHistory.Recipe recipe, boolean isSuspect) {
+        long reached = recipe.base().hasState()
+                ? recipe.base().position()
+                : recipe.object().beginning(recipe.last());
+        for (int i = 0; i < recipe.logged().size(); i++) {
+            ObjectHistory.Logged each = recipe.logged().get(i);
+            // Recovery skips a checkpoint without its base, unless that is a commit.
+            boolean isCommit = each.first() == each.last() || each.counts() != each.last();
+            boolean isGap = RecoveryRule.Step.of(each.base(), reached) == RecoveryRule.Step.GAP;
+            boolean missesRecords =
+                    isLostBetween(each.first(), each.last()) || (isGap && isLostBetween(reached, each.base() + 1));
+            if (missesRecords || (isGap && (isCommit || isSuspect))) {
+                if (missesRecords) {
+                    cuts.put(recipe.object(), each.first() - 1);
+                }
+                return i == 0 && each.base() == 0
+                        ? upToBreak(timeline.of(recipe.object().identity(), each.first() - 1, any -> true), true)
+                        : recipe.upTo(i, reached, each.first() - 1);
+            }
+            reached = isGap ? reached : each.last();
+        }
+        return recipe;
+    }
+
+    private boolean isLostBetween(long after, long before) {
+        Map.Entry<Long, Long> range = lostRecords.lowerEntry(before);
+        return range != null && range.getValue() > after;
+    }
+
+    private void checkCalls(ObjectHistory.Recipe recipe, PastState state) {
+        CheckpointHeader header = state.header();
+        CallChain chain = new CallChain(recipe.position(), header == null ? 0 : header.hash());
+        state.calls(JournalRecord.reader(chain::add));
+        if (chain.brokenAt != UNBROKEN) {
+            cuts.put(recipe.object(), chain.brokenAt - 1);
+            cut(
+                    recipe.upTo(recipe.logged().size(), recipe.position(), chain.brokenAt - 1),
+                    "loses its calls from position " + chain.brokenAt + " to " + chain.position);
+        }
+    }
+
+    /** Follows the commands of one object, each of which has the hash of those before it. */
+    private final class CallChain {
+        private long position;
+        private long hash;
+        private boolean isDeclared;
+        private long brokenAt = UNBROKEN;
+
+        CallChain(long position, long hash) {
+            this.position = position;
+            this.hash = hash;
+        }
+
+        void add(JournalRecord record) {
+            isDeclared |= record instanceof JournalRecord.Declared;
+            if (record instanceof JournalRecord.Call call) {
+                boolean follows = isDeclared && ((call.hashBefore() ^ hash) & CHAINED_BITS) == 0;
+                if (!follows && isLostBetween(position, call.position())) {
+                    brokenAt = Math.min(brokenAt, call.position());
+                }
+                position = call.position();
+                hash = call.hashAfter();
+            }
+        }
+    }
+
+    private void cut(ObjectHistory.Recipe usable, String loss) {
+        rewritten.put(usable.object().identity(), usable);
+        losses.put(usable.object().identity(), loss);
+    }
+
+    /** One pass suffices, since a rollback starts at the transaction that causes it. */
+    private void rollBackPartners() {
+        if (cuts.isEmpty()) {
+            return;
+        }
+        timeline.forEachTransaction(Collections.min(cuts.values()), (position, objects) -> {
+            if (objects.stream().noneMatch(each -> cuts.getOrDefault(each, UNBROKEN) < position)) {
+                return;
+            }
+            for (ObjectHistory each : objects) {
+                // An object that was removed since stays removed.
+                if (cuts.getOrDefault(each, UNBROKEN) >= position && !each.isRemovedAfter(position)) {
+                    ObjectHistory.Recipe before = timeline.of(each.identity(), position - 1, any -> true);
+                    if (before.isKnown()) {
+                        cuts.put(each, position - 1);
+                        cut(
+                                before,
+                                "loses its changes from position " + position
+                                        + " on, where it shared a transaction that is lost");
+                    }
+                }
+            }
+        });
+    }
+
+    private Result write() {
+        List<Identity> lost = new ArrayList<>();
+        List<ObjectHistory.Recipe> recipes = new ArrayList<>();
+        rewritten.forEach((identity, recipe) -> {
+            if (recipe == null) {
+                lost.add(identity);
+            } else {
+                recipes.add(recipe);
+            }
+        });
+        forEachState(recipes, (recipe, state) -> {
+            if (state.isEmpty()) {
+                lost.add(recipe.object().identity());
+            } else {
+                ObjectImport.write(store, state);
+            }
+        });
+        if (!recipes.isEmpty()) {
+            ObjectImport.deleteObsolete(store);
+        }
+        lost.sort(Identity.ORDER);
+        lost.forEach(losses::remove);
+        return new Result(losses, lost);
+    }
+
+    private void forEachState(List<ObjectHistory.Recipe> recipes, BiConsumer<ObjectHistory.Recipe, PastState> to) {
+        for (int from = 0; from < recipes.size(); from += BATCH) {
+            List<ObjectHistory.Recipe> batch = recipes.subList(from, Math.min(recipes.size(), from + BATCH));
+            List<PastState> states = timeline.load(batch);
+            for (int i = 0; i < batch.size(); i++) {
+                to.accept(batch.get(i), states.get(i));
+            }
+        }
+    }
+}

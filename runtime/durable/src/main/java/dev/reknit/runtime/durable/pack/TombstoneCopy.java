@@ -1,0 +1,62 @@
+package dev.reknit.runtime.durable.pack;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.store.DirectAccess;
+import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreCorruptException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A second copy of the tombstones of a store's packs. If a pack is lost, a repair falls back on the older ones, and this
+ * copy keeps their removed objects from coming back.
+ *
+ * <p>It is a pack of tombstones alone that builds on the newest pack, and has the same position. So a reader that takes
+ * it for the newest pack finds the same objects.
+ */
+public final class TombstoneCopy {
+    private TombstoneCopy() {}
+
+    /**
+     * Returns the packs with a durable copy of their tombstones, unless none hides an older entry.
+     *
+     * @param previous the copy for the packs before the newest one was written, or null
+     */
+    public static Packs add(
+            Store store, DirectAccess access, Packs packs, @Nullable Snapshot previous, Map<Long, Identity> names) {
+        List<Pack> bases = packs.all().subList(1, packs.all().size());
+        if (bases.isEmpty()) {
+            return packs;
+        }
+        List<Pack> sources = new ArrayList<>(List.of(packs.all().get(0)));
+        try {
+            if (previous != null) {
+                sources.add(new Pack(access, previous));
+            }
+        } catch (StoreCorruptException damaged) {
+            // The packs still have its tombstones.
+        }
+        long count = tombstones(sources, bases).count();
+        if (count == 0) {
+            return packs;
+        }
+        Snapshot written = store.writeSnapshot(packs.position(), output -> {
+            PackWriter writer = new PackWriter(output, packs.all(), count);
+            tombstones(sources, bases).forEachOrdered(writer::add);
+            writer.finish(names);
+        });
+        return new Packs(packs.all(), packs.position(), written);
+    }
+
+    private static Stream<PackEntry> tombstones(List<Pack> sources, List<Pack> bases) {
+        PackCursor cursor = new PackCursor(sources, range -> {});
+        return Stream.iterate(cursor.next(), Objects::nonNull, any -> cursor.next())
+                .filter(each -> each.isTombstone()
+                        && bases.stream().anyMatch(base -> base.index().mayHave(each.identity())));
+    }
+}

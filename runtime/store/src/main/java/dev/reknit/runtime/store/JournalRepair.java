@@ -1,0 +1,327 @@
+package dev.reknit.runtime.store;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a damaged journal readable without discarding any intact record. Each damaged or missing segment is rewritten
+ * from its own remains and from copies of the store. A mark stands in for each record that none of them has, so all
+ * positions keep their meaning. For one use by one thread, on a store that nobody has open.
+ */
+final class JournalRepair {
+    /** So many marks fit into a segment. */
+    private static final long MAX_MARKS = 1 << 22;
+
+    /** A snapshot whose first record has this type is a pack: it replaces the whole journal up to its position. */
+    private static final int PACK_HEAD = 16;
+
+    private final Folder folder;
+    private final List<Folder> copies;
+    private final StoreEncryption secrets;
+    private final boolean writes;
+    private final NavigableSet<Long> own;
+
+    /** The segments that the journal has to have. */
+    private final NavigableSet<Long> segments;
+
+    private final @Nullable FileHeader typical;
+    private final long id;
+
+    /** The newest position of a snapshot, which must not be used again. */
+    private final long reach;
+
+    private final NavigableMap<Long, Long> lost = new TreeMap<>();
+    private final NavigableSet<Long> rewritten = new TreeSet<>();
+    private boolean isEndKnown = true;
+    private long last;
+
+    /** Unless it {@code writes}, it only determines the result. */
+    JournalRepair(Folder folder, List<Folder> copies, StoreEncryption secrets, boolean writes) throws IOException {
+        this.folder = folder;
+        this.copies = copies;
+        this.secrets = secrets;
+        this.writes = writes;
+        this.own = new TreeSet<>(Segments.in(folder));
+        this.segments = new TreeSet<>(own);
+        FileHeader found = typicalHeader(folder);
+        this.typical = found != null || copies.isEmpty() ? found : typicalHeader(copies.get(0));
+        this.id = typical == null ? StoreEncryption.randomId() : typical.id();
+        this.reach = Snapshots.headers(folder).stream()
+                .mapToLong(Snapshot::position)
+                .max()
+                .orElse(0);
+    }
+
+    /** Repairs the journal if all its damage is in records that packs replace, and returns whether it did. */
+    static boolean discardCompactedDamage(Folder folder, StoreEncryption secrets) {
+        try {
+            long packed = packedUpTo(folder, secrets);
+            JournalRepair trial = new JournalRepair(folder, List.of(), secrets, false);
+            if (packed == 0 || trial.own.isEmpty() || trial.own.first() == 0) {
+                return false;
+            }
+            // A segment far beyond the others blocks a store that an earlier release has not finished repairing.
+            if (!StoreLayout.isSegment(Segments.name(trial.own.last())) || hasLaterFormat(folder)) {
+                return false;
+            }
+            trial.run(0);
+            if (trial.rewritten.isEmpty()
+                    || trial.rewritten.last() > packed
+                    || !trial.isEndKnown
+                    || trial.lost.values().stream().anyMatch(each -> each > packed)) {
+                return false;
+            }
+            new JournalRepair(folder, List.of(), secrets, true).run(0);
+            return true;
+        } catch (IOException e) {
+            throw StoreException.on("Cannot repair the journal in " + folder, e);
+        }
+    }
+
+    private static long packedUpTo(Folder folder, StoreEncryption secrets) throws IOException {
+        long[] packed = {0};
+        for (Snapshot each : Snapshots.headers(folder)) {
+            RecordReader head =
+                    (number, type, data) -> packed[0] = Math.max(packed[0], type == PACK_HEAD ? each.position() : 0);
+            SnapshotFile.read(folder, each.number(), SnapshotFile.Extent.FIRST_RECORD, new Reading(0, head, secrets));
+        }
+        return packed[0];
+    }
+
+    /** Returns whether a later release has written a file, which must not be taken for damage. */
+    static boolean hasLaterFormat(Folder folder) throws IOException {
+        for (String each : folder.list().stream().filter(StoreLayout::isData).toList()) {
+            try (DataFile file = folder.open(each)) {
+                if (FileHeader.isOfLaterFormat(file)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns the newest header with the id that most segments have; a segment of another journal is damage. */
+    static @Nullable FileHeader typicalHeader(Folder folder) throws IOException {
+        Map<Long, Integer> votes = new HashMap<>();
+        FileHeader best = null;
+        for (long each : Segments.in(folder)) {
+            FileHeader header = header(folder, each);
+            if (header != null) {
+                int count = votes.merge(header.id(), 1, Integer::sum);
+                best = best == null || header.id() == best.id() || count > votes.getOrDefault(best.id(), 0)
+                        ? header
+                        : best;
+            }
+        }
+        return best;
+    }
+
+    /** Returns null if the segment is missing or has no header. */
+    static @Nullable FileHeader header(Folder folder, long first) throws IOException {
+        try (DataFile file = folder.open(Segments.name(first))) {
+            return FileHeader.readCorrected(file, FileHeader.Kind.SEGMENT, first);
+        } catch (NoSuchFileException | StoreException unreadable) {
+            return null;
+        }
+    }
+
+    /** Repairs the journal, and extends it back to a position unless that is 0. */
+    Repair.Journal run(long from) throws IOException {
+        JournalBounds.check(folder)
+                .forEach(each -> segments.add(Long.parseLong(each.file().replace(".log", ""))));
+        if (segments.isEmpty()) {
+            List<Long> copied = copies.isEmpty() ? List.of() : Segments.in(copies.get(0));
+            segments.add(copied.isEmpty() ? 1 : copied.get(0));
+        }
+        if (from != 0 && from < segments.first()) {
+            segments.add(from);
+        }
+        for (Long first = segments.first(); first != null; first = segments.higher(first)) {
+            if (!isIntact(first)) {
+                boolean isNewest = segments.higher(first) == null;
+                addSuccessorFromCopies(first);
+                if (isNewest || !isIntact(first)) {
+                    rewrite(first);
+                }
+            }
+        }
+        if (writes) {
+            JournalBounds.reset(folder);
+        }
+        return new Repair.Journal(
+                lost, last, isEndKnown, rewritten.stream().map(Segments::name).toList());
+    }
+
+    private boolean isIntact(long first) throws IOException {
+        if (!own.contains(first)) {
+            return false;
+        }
+        Long following = segments.higher(first);
+        Reading reading = secrets.encrypt() ? new Reading(0, (position, type, data) -> {}, secrets) : Reading.NOTHING;
+        SegmentScan scan = SegmentScan.of(folder, first, following == null ? 0 : following, reading);
+        last = scan.next() - 1;
+        return !scan.isDamaged()
+                && Objects.requireNonNull(scan.header()).id() == id
+                && (following != null || last >= reach);
+    }
+
+    private void addSuccessorFromCopies(long first) throws IOException {
+        for (Folder each : copies) {
+            Long next = new TreeSet<>(Segments.in(each)).higher(first);
+            Long known = segments.higher(first);
+            if (next != null && (known == null ? !endsCleanly(first) : next < known)) {
+                segments.add(next);
+            }
+        }
+    }
+
+    /** A copy that goes on after a clean end is of a future that a restore has abandoned. */
+    private boolean endsCleanly(long first) throws IOException {
+        try (SegmentMerge merge = new SegmentMerge(headerFor(first), Long.MAX_VALUE, secrets)) {
+            return addOwn(merge, first) && merge.end() >= reach;
+        }
+    }
+
+    /** Returns whether the file shows where its records end. */
+    private boolean addOwn(SegmentMerge merge, long first) throws IOException {
+        if (!own.contains(first)) {
+            return false;
+        }
+        boolean endsInZeros = merge.add(folder.open(Segments.name(first)));
+        FileHeader header = header(folder, first);
+        return endsInZeros && (merge.size() > 0 || (header != null && header.id() == id));
+    }
+
+    private void rewrite(long first) throws IOException {
+        Long following = segments.higher(first);
+        try (SegmentMerge merge =
+                new SegmentMerge(headerFor(first), following == null ? Long.MAX_VALUE : following, secrets)) {
+            boolean endsCleanly = addOwn(merge, first) && merge.end() >= reach;
+            long required = following != null ? following - 1 : endsCleanly ? merge.end() : Long.MAX_VALUE - 1;
+            for (Folder each : copies) {
+                if (!merge.missing(required).isEmpty()) {
+                    addCopy(merge, each, first);
+                }
+            }
+            last = following != null || endsCleanly ? required : Math.max(merge.end(), reach);
+            isEndKnown = following != null || endsCleanly;
+            if (last - merge.end() > MAX_MARKS) {
+                last = merge.end() + MAX_MARKS;
+                segments.add(last + 1);
+            }
+            lost.putAll(merge.missing(last));
+            rewritten.add(first);
+            if (writes) {
+                merge.write(folder, last);
+            }
+        }
+    }
+
+    private static void addCopy(SegmentMerge merge, Folder copy, long first) {
+        try {
+            merge.add(copy.open(Segments.name(first)));
+        } catch (IOException | StoreException missingOrDamaged) {
+            // The next copy may have the rest. Records that none has are reported as lost.
+        }
+    }
+
+    private FileHeader headerFor(long first) throws IOException {
+        for (Folder each : Stream.concat(Stream.of(folder), copies.stream()).toList()) {
+            FileHeader header = header(each, first);
+            if (header != null && header.id() == id) {
+                return header;
+            }
+        }
+        long extent = typical == null ? LogSettings.DEFAULTS.segmentBytes() : typical.extent();
+        if (own.contains(first)) {
+            try (DataFile file = folder.open(Segments.name(first))) {
+                extent = Math.max(extent, file.size() & -Long.BYTES);
+            }
+        }
+        // The key of a file follows from its id and number, so its records decrypt if the store's key is the same.
+        return (typical == null || !typical.key().isEmpty() ? secrets : StoreEncryption.NONE)
+                .header(FileHeader.Kind.SEGMENT, id, first, extent);
+    }
+
+    /**
+     * Returns whether a journal and an older copy have the same history as far as they overlap. A store that was restored to an
+     * earlier moment keeps its id, but has other records at the same positions.
+     */
+    static boolean agree(Folder one, Folder other) throws IOException {
+        FileHeader ones = typicalHeader(one);
+        FileHeader others = typicalHeader(other);
+        if (ones == null || others == null) {
+            return true;
+        }
+        if (ones.id() != others.id() || splitsSegmentOf(one, other) || splitsSegmentOf(other, one)) {
+            return false;
+        }
+        if (Segments.in(other).get(0) > Collections.max(Segments.in(one))) {
+            // A clone may have gone further. The store itself has not, unless it misses its newest segments.
+            return !JournalBounds.check(one).isEmpty();
+        }
+        for (long first : new TreeSet<>(Segments.in(one)).descendingSet()) {
+            FileHeader header = header(one, first);
+            FileHeader same = header(other, first);
+            if (header != null && same != null && header.id() == ones.id()) {
+                return haveSameRecords(one, header, other, same);
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether one journal starts a segment at a position that the other has within a segment. */
+    private static boolean splitsSegmentOf(Folder one, Folder other) throws IOException {
+        NavigableSet<Long> others = new TreeSet<>(Segments.in(other));
+        long scanned = 0;
+        for (long first : Segments.in(one)) {
+            Long around = others.floor(first);
+            if (around != null && around != first && around != scanned) {
+                scanned = around;
+                if (SegmentScan.of(other, around, 0, Reading.NOTHING).next() > first) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean haveSameRecords(Folder one, FileHeader header, Folder other, FileHeader same)
+            throws IOException {
+        try (DataFile oneFile = one.open(header.file());
+                DataFile otherFile = other.open(same.file())) {
+            Frames ones = new Frames(oneFile, Math.min(oneFile.size(), header.extent()), header.id(), header.number());
+            Frames others = new Frames(otherFile, Math.min(otherFile.size(), same.extent()), same.id(), same.number());
+            boolean hasOther = others.nextIntact(Long.MAX_VALUE);
+            while (ones.nextIntact(Long.MAX_VALUE)) {
+                while (hasOther && others.nextSequence() < ones.nextSequence()) {
+                    hasOther = others.nextIntact(Long.MAX_VALUE);
+                }
+                if (hasOther && others.nextSequence() == ones.nextSequence() && !isSameUnlessErased(ones, others)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    /** An erasure replaces a record by a mark, or shortens it. */
+    private static boolean isSameUnlessErased(Frames one, Frames other) {
+        return one.type() == Frame.CLOSED
+                || other.type() == Frame.CLOSED
+                || (one.type() == other.type()
+                        && one.stored().remaining() < other.stored().remaining())
+                || one.stored().equals(other.stored());
+    }
+}

@@ -1,0 +1,146 @@
+package dev.reknit.runtime.store;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+
+/**
+ * The intact records of one segment, collected from a damaged file and from its copies. The first source that has a
+ * record provides it, so a record that was erased from the store stays erased. For one thread.
+ */
+final class SegmentMerge implements AutoCloseable {
+    private static final int CHUNK = 1 << 20;
+
+    private final FileHeader header;
+    private final long limit;
+    private final StoreEncryption secrets;
+    private final List<DataFile> files = new ArrayList<>();
+    private final NavigableMap<Long, Located> records = new TreeMap<>();
+
+    /** Some record proves that all records up to this one were durable. */
+    private long provenDurable;
+
+    private record Located(DataFile file, int offset, int bytes, boolean isLost) {}
+
+    /** Prepares to collect the records before a position. */
+    SegmentMerge(FileHeader header, long limit, StoreEncryption secrets) {
+        this.header = header;
+        this.limit = limit;
+        this.secrets = secrets;
+    }
+
+    /** Adds the records of a file, which is closed with this object. Returns whether zeros follow its last record. */
+    boolean add(DataFile file) throws IOException {
+        files.add(file);
+        long size = Math.min(file.size(), header.extent());
+        Frames frames = new Frames(file, size, header.id(), header.number());
+        Contents contents = new Contents(header, secrets);
+        while (frames.nextIntact(limit)) {
+            long position = frames.nextSequence() - 1;
+            int bytes = Frame.size(frames.stored().remaining() - Frame.HEADER);
+            Located known = records.get(position);
+            provenDurable = Math.max(provenDurable, position - frames.place());
+            if ((known == null || known.isLost) && isAuthentic(frames, contents)) {
+                records.put(position, new Located(file, (int) frames.nextOffset() - bytes, bytes, frames.isLost()));
+            }
+        }
+        return size >= Math.min(header.extent(), frames.nextOffset() + Frame.HEADER) && frames.endsInZeros();
+    }
+
+    private boolean isAuthentic(Frames frames, Contents contents) {
+        try {
+            if (secrets.encrypt() && frames.type() != Frame.CLOSED) {
+                frames.data(contents);
+            }
+            return true;
+        } catch (Contents.AlteredException altered) {
+            return false;
+        }
+    }
+
+    /** Returns the last position that was durable, or that no missing record precedes. The rest is a torn write. */
+    long end() {
+        long end = Math.max(header.number() - 1, provenDurable);
+        while (records.containsKey(end + 1)) {
+            end++;
+        }
+        return end;
+    }
+
+    int size() {
+        return records.size();
+    }
+
+    /** Returns the missing records up to a position: the last position of each range, by its first. */
+    NavigableMap<Long, Long> missing(long last) {
+        NavigableMap<Long, Long> missing = new TreeMap<>();
+        long next = header.number();
+        for (long each : records.headMap(last, true).keySet()) {
+            if (each > next) {
+                missing.put(next, each - 1);
+            }
+            next = each + 1;
+        }
+        if (next <= last) {
+            missing.put(next, last);
+        }
+        return missing;
+    }
+
+    /** Atomically replaces the segment by one that ends at a position, with a mark for each missing record. */
+    void write(Folder folder, long last) throws IOException {
+        long bytes = FileHeader.BYTES + (last + 1 - header.number()) * Frame.HEADER;
+        for (Located each : records.headMap(last, true).values()) {
+            bytes += each.bytes - Frame.HEADER;
+        }
+        FileHeader written = header.with(Math.max(header.extent(), bytes));
+        SegmentErasure.deleteUnborn(folder);
+        try (DataFile to = folder.create(SegmentErasure.UNBORN)) {
+            to.write(0, written.bytes());
+            writeRecords(to, last);
+            Segments.zero(to, bytes, written.extent());
+            to.force();
+        }
+        close();
+        folder.rename(SegmentErasure.UNBORN, header.file());
+        folder.sync();
+    }
+
+    private void writeRecords(DataFile to, long last) throws IOException {
+        int salt = Frame.salt(header.id());
+        CRC32C scratch = new CRC32C();
+        ByteBuffer out = ByteBuffer.allocate(CHUNK);
+        long offset = FileHeader.BYTES;
+        for (long position = header.number(); position <= last; position++) {
+            Located record = records.get(position);
+            int bytes = record == null ? Frame.HEADER : record.bytes;
+            if (out.remaining() < bytes) {
+                int length = out.flip().remaining();
+                to.write(offset, out);
+                offset += length;
+                out = out.capacity() < bytes ? ByteBuffer.allocate(bytes) : out.clear();
+            }
+            int at = out.position();
+            if (record != null) {
+                record.file.read(record.offset, out.slice(at, bytes));
+            }
+            out.position(at + bytes);
+            if (record == null) {
+                Frame.seal(out, at, position, 1, Frame.CLOSED, Frame.LOST, salt, scratch);
+            }
+        }
+        to.write(offset, out.flip());
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (DataFile each : files) {
+            each.close();
+        }
+        files.clear();
+    }
+}

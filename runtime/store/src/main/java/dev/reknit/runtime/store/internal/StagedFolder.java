@@ -1,0 +1,322 @@
+package dev.reknit.runtime.store.internal;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.store.DataFile;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.StoreLayout;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store as a repair is going to leave it. Reads go to the store, changes go to staged files, and {@link #commit}
+ * applies all of them atomically. So a repair can be tried, verified and described before anything is changed.
+ * Thread-safe.
+ *
+ * <p>The commit writes its steps into a file that has the name of a first segment and is none. Every release refuses
+ * the store while that file exists, and {@link #finishInterrupted} repeats the steps after a crash.
+ */
+public final class StagedFolder implements Folder {
+    private static final String STEPS = "0".repeat(20) + ".log";
+    private static final String ASIDE = ".damaged";
+    private static final int CHUNK = 1 << 20;
+
+    private final Folder store;
+    private final Folder staging;
+    private final Set<String> original = new TreeSet<>();
+    private final SortedMap<String, Source> files = new TreeMap<>();
+    private int created;
+
+    /** Where the bytes of a file are. It follows the file through renames. */
+    private static final class Source {
+        private Folder folder;
+        private String name;
+
+        /** The file of the store that this one is, or extends; null if it is new. */
+        private final @Nullable String origin;
+
+        private boolean isStaged;
+
+        Source(Folder folder, String name, @Nullable String origin) {
+            this.folder = folder;
+            this.name = name;
+            this.origin = origin;
+        }
+    }
+
+    /**
+     * Starts without changes, and deletes the staged files of earlier attempts.
+     *
+     * @param staging takes the changes; the store itself, if they are to be committed
+     */
+    public StagedFolder(Folder store, Folder staging) throws IOException {
+        this.store = store;
+        this.staging = staging;
+        deleteStaged(staging);
+        for (String each : store.list()) {
+            if (!isStaged(each) && !each.endsWith(SmallFiles.UNFINISHED)) {
+                original.add(each);
+                files.put(each, new Source(store, each, each));
+            }
+        }
+    }
+
+    private static boolean isStaged(String name) {
+        return name.startsWith(StoreLayout.STAGED) && name.endsWith(SmallFiles.UNFINISHED);
+    }
+
+    /** Deletes all staged files. Not while a commit is unfinished. */
+    public static void deleteStaged(Folder staging) throws IOException {
+        for (String each : staging.list()) {
+            if (isStaged(each)) {
+                staging.delete(each);
+            }
+        }
+    }
+
+    /** Adds or replaces a file by that of another folder, which has to stay open until the commit. */
+    public synchronized void link(String name, Folder copy) throws IOException {
+        discard(files.put(name, new Source(copy, name, null)));
+    }
+
+    /** Returns the data files of the store that are deleted or replaced. */
+    public synchronized List<String> discarded() {
+        return original.stream()
+                .filter(each -> isData(each) && (!files.containsKey(each) || !each.equals(files.get(each).origin)))
+                .toList();
+    }
+
+    /** Includes the segments that earlier releases kept for an unfinished repair. */
+    private static boolean isData(String name) {
+        return StoreLayout.isData(name) || name.matches("\\d{20}\\.log");
+    }
+
+    /** Applies the changes to the store. Returns the new names of the {@link #discarded} files. */
+    public synchronized List<String> commit() throws IOException {
+        if (staging != store) {
+            throw new IllegalStateException("The changes are staged outside of " + store);
+        }
+        List<String> setAside = new ArrayList<>();
+        StringBuilder steps = new StringBuilder();
+        for (String each : discarded()) {
+            String aside = each + ASIDE;
+            for (int i = 2; original.contains(aside); i++) {
+                aside = each + ASIDE + i;
+            }
+            setAside.add(aside);
+            steps.append(each).append(' ').append(aside).append('\n');
+        }
+        for (Map.Entry<String, Source> each : files.entrySet()) {
+            Source source = each.getValue();
+            if (isData(each.getKey()) && (source.isStaged || !each.getKey().equals(source.origin))) {
+                stage(source);
+                try (DataFile file = staging.open(source.name)) {
+                    file.force();
+                }
+                steps.append(source.name).append(' ').append(each.getKey()).append('\n');
+            }
+        }
+        store.sync();
+        byte[] text = steps.toString().getBytes(StandardCharsets.UTF_8);
+        SmallFiles.replace(
+                store,
+                STEPS,
+                ByteBuffer.allocate(Long.BYTES + text.length)
+                        .putLong(StoreLayout.REPAIR_MAGIC)
+                        .put(text)
+                        .array());
+        finishInterrupted(store);
+        return setAside;
+    }
+
+    /** Returns whether a commit has begun and not finished. */
+    public static boolean isInterrupted(Folder store) throws IOException {
+        return steps(store) != null;
+    }
+
+    private static @Nullable List<String> steps(Folder store) throws IOException {
+        byte[] bytes = SmallFiles.read(store, STEPS);
+        if (bytes == null
+                || bytes.length < Long.BYTES
+                || ByteBuffer.wrap(bytes).getLong() != StoreLayout.REPAIR_MAGIC) {
+            return null;
+        }
+        return new String(bytes, Long.BYTES, bytes.length - Long.BYTES, StandardCharsets.UTF_8)
+                .lines()
+                .toList();
+    }
+
+    /** Finishes a commit that has begun. Each step is a rename, and is skipped if its result is there. */
+    public static void finishInterrupted(Folder store) throws IOException {
+        List<String> steps = steps(store);
+        if (steps == null) {
+            return;
+        }
+        Set<String> present = new HashSet<>(store.list());
+        // All discarded files are durably aside before a staged one takes the name of any.
+        for (boolean ofStaged : new boolean[] {false, true}) {
+            for (String each : steps) {
+                String from = each.substring(0, each.indexOf(' '));
+                String to = each.substring(each.indexOf(' ') + 1);
+                if (isStaged(from) == ofStaged && present.contains(from) && (ofStaged || !present.contains(to))) {
+                    store.rename(from, to);
+                    if (!ofStaged) {
+                        Environment.current().publish(StoreCode.REPAIR_FILE_QUARANTINED.at(store, from, to));
+                    }
+                }
+            }
+            store.sync();
+        }
+        deleteStaged(store);
+        StoreLayout.deleteBounds(store);
+        store.delete(STEPS);
+        store.sync();
+        StoreLayout.resetBounds(store);
+    }
+
+    @Override
+    public synchronized DataFile create(String name) throws IOException {
+        if (files.containsKey(name)) {
+            throw new FileAlreadyExistsException(name);
+        }
+        Source source = new Source(staging, nextName(), null);
+        source.isStaged = true;
+        DataFile file = staging.create(source.name);
+        files.put(name, source);
+        return file;
+    }
+
+    private String nextName() {
+        return StoreLayout.STAGED + ++created + SmallFiles.UNFINISHED;
+    }
+
+    @Override
+    public synchronized DataFile open(String name) throws IOException {
+        Source source = source(name);
+        DataFile file = source.folder.open(source.name);
+        return source.isStaged ? file : new CopyOnWrite(source, file);
+    }
+
+    private Source source(String name) throws NoSuchFileException {
+        Source source = files.get(name);
+        if (source == null) {
+            throw new NoSuchFileException(name);
+        }
+        return source;
+    }
+
+    private synchronized void stage(Source source) throws IOException {
+        if (source.isStaged) {
+            return;
+        }
+        String staged = nextName();
+        try (DataFile from = source.folder.open(source.name);
+                DataFile to = staging.create(staged)) {
+            ByteBuffer bytes = ByteBuffer.allocate(CHUNK);
+            for (long at = 0; from.read(at, bytes.clear()) > 0; at += CHUNK) {
+                to.write(at, bytes.flip());
+            }
+        }
+        source.folder = staging;
+        source.name = staged;
+        source.isStaged = true;
+    }
+
+    @Override
+    public synchronized void rename(String from, String to) throws IOException {
+        Source source = source(from);
+        files.remove(from);
+        discard(files.put(to, source));
+    }
+
+    @Override
+    public synchronized void delete(String name) throws IOException {
+        discard(source(name));
+        files.remove(name);
+    }
+
+    private void discard(@Nullable Source source) throws IOException {
+        if (source != null && source.isStaged) {
+            staging.delete(source.name);
+        }
+    }
+
+    @Override
+    public synchronized List<String> list() {
+        return new ArrayList<>(files.keySet());
+    }
+
+    /** Nothing has to be durable before the commit. */
+    @Override
+    public void sync() {}
+
+    @Override
+    public void close() {}
+
+    @Override
+    public String toString() {
+        return store.toString();
+    }
+
+    /** A file of the store or of a copy, which is staged before its first change. */
+    private final class CopyOnWrite implements DataFile {
+        private final Source source;
+        private DataFile file;
+        private boolean isWritable;
+
+        CopyOnWrite(Source source, DataFile file) {
+            this.source = source;
+            this.file = file;
+        }
+
+        private synchronized DataFile writable() throws IOException {
+            if (!isWritable) {
+                stage(source);
+                file.close();
+                file = staging.open(source.name);
+                isWritable = true;
+            }
+            return file;
+        }
+
+        @Override
+        public void write(long position, ByteBuffer data) throws IOException {
+            writable().write(position, data);
+        }
+
+        @Override
+        public void truncate(long size) throws IOException {
+            writable().truncate(size);
+        }
+
+        @Override
+        public synchronized int read(long position, ByteBuffer into) throws IOException {
+            return file.read(position, into);
+        }
+
+        @Override
+        public void force() {}
+
+        @Override
+        public synchronized long size() throws IOException {
+            return file.size();
+        }
+
+        @Override
+        public synchronized void close() throws IOException {
+            file.close();
+        }
+    }
+}
