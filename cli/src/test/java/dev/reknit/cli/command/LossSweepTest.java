@@ -181,6 +181,17 @@ class LossSweepTest {
         if (fault.kind != Kind.FLIP && StoreLayout.isSegment(fault.file)) {
             assertThat(verified.code()).as("%s", verified).isOne();
         }
+        if (verified.code() != 0) {
+            // A fault in a segment leaves no intact journal after the scheduled backup.
+            Path backups = root.resolve(StoreLayout.isSegment(fault.file) ? "final" : "scheduled");
+            Shelf.Said repaired = run("repair", folder, "--from", backups, "--yes");
+            // Nothing shows whether records followed those that the backup has of the newest segment.
+            assertThat(repaired.code())
+                    .as("%s", repaired)
+                    .isEqualTo(repaired.out().contains("the end of the journal is missing") ? 1 : 0);
+            assertThat(run("verify", folder).code()).isZero();
+            assertThat(recoversAll(folder)).as("%s", repaired).isTrue();
+        }
     }
 
     private Path damagedCopy(Path original, Fault fault) throws IOException {
