@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,8 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Which backups count as those of one store, and so replace each other under retention. */
 class SourceIdentityTest extends Places {
     /** Makes a call in a store, whose schedule then keeps one backup. */
-    private void bookAndBackUp(String folder, String entry) {
-        Program program = start(folder, "backup.to=" + repository, "backup.onShutdown=on", "backup.keep=1 latest");
+    private void bookAndBackUp(String folder, String entry, String... more) {
+        Stream<String> schedule = Stream.of("backup.to=" + repository, "backup.onShutdown=on", "backup.keep=1 latest");
+        Program program = start(folder, Stream.concat(schedule, Stream.of(more)).toArray(String[]::new));
         try (program) {
             ledger(program, "main").book(entry);
         }
@@ -108,5 +110,19 @@ class SourceIdentityTest extends Places {
         bookAndBackUp("store", "two");
 
         assertThat(backups()).extracting(Backup::source).containsExactly(source);
+    }
+
+    @Test
+    void successorOfARestoredCopy_isTheSameSourceAsThatCopy() throws IOException {
+        bookAndBackUp("store", "production");
+        Files.move(at("store"), at("invisible"));
+        reknit(0, "restore", repository, "--to", at("store"));
+        bookAndBackUp("store", "test", "ship.to=" + site);
+        List<Backup> before = backups();
+        Files.move(at("store"), at("lost"));
+
+        bookAndBackUp("store", "test", "ship.to=" + site, "ship.restoreOnStart=on");
+
+        assertThat(backups()).hasSize(2).contains(before.get(0)).doesNotContain(before.get(1));
     }
 }

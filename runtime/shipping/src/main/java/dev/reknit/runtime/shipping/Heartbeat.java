@@ -1,6 +1,7 @@
 package dev.reknit.runtime.shipping;
 
 import dev.reknit.runtime.store.Checksummed;
+import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.time.Clock;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param isLast whether the holder has shut down cleanly
  * @param letsRunsResume whether a takeover is no worse for workflow runs than a crash: no call is acknowledged before the
  *     site has it, and the holder's own runs need no approval after a restore
+ * @param copyId as {@link StoreLayout#copyId} returns it, so that a successor is the same source of backups
  */
 record Heartbeat(
         Terms.Term term,
@@ -31,7 +33,8 @@ record Heartbeat(
         long position,
         long asOfMillis,
         boolean isLast,
-        boolean letsRunsResume) {
+        boolean letsRunsResume,
+        String copyId) {
     static final String PREFIX = "alive-";
 
     /** The interval of holders without this object, which send empty tails instead. */
@@ -50,6 +53,7 @@ record Heartbeat(
             out.writeLong(asOfMillis);
             out.writeBoolean(isLast);
             out.writeBoolean(letsRunsResume);
+            out.writeUTF(copyId);
         }));
     }
 
@@ -69,7 +73,8 @@ record Heartbeat(
                     in.readLong(),
                     in.readLong(),
                     in.readBoolean(),
-                    in.available() > 0 && in.readBoolean());
+                    in.available() > 0 && in.readBoolean(),
+                    in.available() > 0 ? in.readUTF() : "");
         } catch (IOException damaged) {
             return null;
         }

@@ -207,20 +207,23 @@ public final class Standby implements AutoCloseable {
             }
             Shipment shipment = shipment(last, term.token());
             adopt(term, last);
-            if (losesNothing(term, last)) {
-                SmallFiles.replace(folder, StoreLayout.WORKFLOWS, new byte[0]);
-            }
+            inherit(folder, term, last);
             Ticket.NONE.holding(term, site).saveIn(folder);
             release(folder);
             return shipment;
         }
     }
 
-    /** Returns whether a state has every call that the displaced holder has acknowledged. */
-    private boolean losesNothing(Term takeover, Manifest state) throws IOException {
-        long displaced = takeover.token() - 1;
-        Heartbeat beat = Heartbeat.read(site, displaced);
-        return !isEarlierState && beat != null && beat.letsRunsResume() && beat.position() <= state.position();
+    /** Gives a folder the bookkeeping of the displaced holder, which is not shipped as files. */
+    private void inherit(Folder folder, Term takeover, Manifest state) throws IOException {
+        Heartbeat beat = Heartbeat.read(site, takeover.token() - 1);
+        if (beat == null) {
+            return;
+        }
+        StoreLayout.setCopyId(folder, beat.copyId());
+        if (beat.letsRunsResume() && !isEarlierState && beat.position() <= state.position()) {
+            SmallFiles.replace(folder, StoreLayout.WORKFLOWS, new byte[0]);
+        }
     }
 
     /** Without this check, the loss of the newest object would silently yield the state before it. */

@@ -39,6 +39,7 @@ final class Tenure {
     private final Duration heartbeat;
     private final Clock clock;
     private final String place;
+    private final String copyId;
     private volatile boolean isSynchronous;
     private Ticket ticket;
     private long shippedPosition;
@@ -59,6 +60,7 @@ final class Tenure {
         this.heartbeat = heartbeat;
         this.clock = clock;
         place = place(folder);
+        copyId = StoreLayout.copyId(folder);
         ticket = Ticket.in(folder);
         if (!ticket.ending().isEmpty()) {
             throw new StoreFailedException(ticket.ending(), null);
@@ -216,7 +218,8 @@ final class Tenure {
                     shippedPosition,
                     shippedMillis,
                     isLast,
-                    letsRunsResume);
+                    letsRunsResume,
+                    copyId);
         }
         beat.send(site);
     }

@@ -28,7 +28,7 @@ final class CopyId {
     static void keep(Folder folder) throws IOException {
         long journal = StoreLayout.id(folder);
         if (journal != 0 && read(folder).isEmpty()) {
-            write(folder, hex(journal));
+            write(folder, original(journal));
         }
     }
 
@@ -36,8 +36,19 @@ final class CopyId {
     static void assign(Folder folder) throws IOException {
         String journal = hex(StoreLayout.id(folder));
         if (!read(folder).startsWith(journal)) {
-            write(folder, journal + " " + hex(StoreEncryption.randomId()));
+            write(folder, journal + " " + hex(StoreEncryption.randomId()) + "\n");
         }
+    }
+
+    /** Durably makes {@link #of} return an id that it has returned for another folder. */
+    static void set(Folder folder, String id) throws IOException {
+        if (!of(folder).equals(id)) {
+            write(folder, id.isEmpty() ? original(StoreLayout.id(folder)) : id);
+        }
+    }
+
+    private static String original(long journal) {
+        return hex(journal) + "\n";
     }
 
     private static String hex(long id) {
@@ -62,7 +73,7 @@ final class CopyId {
             folder.delete(UNFINISHED);
         }
         try (DataFile file = folder.create(UNFINISHED)) {
-            file.write(0, StandardCharsets.ISO_8859_1.encode(line + "\n"));
+            file.write(0, StandardCharsets.ISO_8859_1.encode(line));
             file.force();
         }
         folder.rename(UNFINISHED, FILE);

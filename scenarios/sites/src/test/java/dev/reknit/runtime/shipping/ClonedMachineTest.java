@@ -28,7 +28,7 @@ class ClonedMachineTest {
             String primary = Heartbeat.read(site, 1).place().replace(Tenure.boot(), "another boot");
             ShippingListener beating = () -> assertThatNoException()
                     .isThrownBy(() ->
-                            new Heartbeat(term, primary, time.nanoTime(), interval, 0, 0, false, false).send(site));
+                            new Heartbeat(term, primary, time.nanoTime(), interval, 0, 0, false, false, "").send(site));
             beating.progress();
             Tenure starting = new Tenure(site, folder, 0, Terms.Guard.NONE, interval, time);
 

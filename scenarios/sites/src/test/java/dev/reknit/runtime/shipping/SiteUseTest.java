@@ -173,7 +173,15 @@ class SiteUseTest {
         Terms.Term term = new Terms.Term(1, 1, false, "holder", Terms.Guard.NONE);
         long anHourAgo = clock.instant().minusSeconds(3_600).toEpochMilli();
         Runnable beat = () -> assertDoesNotThrow(() -> new Heartbeat(
-                        term, "there", anHourAgo + clock.nanos / 1_000_000, Duration.ofSeconds(30), 0, 0, false, false)
+                        term,
+                        "there",
+                        anHourAgo + clock.nanos / 1_000_000,
+                        Duration.ofSeconds(30),
+                        0,
+                        0,
+                        false,
+                        false,
+                        "")
                 .send(site));
         beat.run();
 
