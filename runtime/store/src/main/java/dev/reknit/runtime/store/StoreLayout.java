@@ -137,6 +137,11 @@ public final class StoreLayout {
         return CopyId.of(folder);
     }
 
+    /** Makes a store the successor of another, given the result of {@link #copyId} for that one. */
+    public static void setCopyId(Folder folder, String id) throws IOException {
+        CopyId.set(folder, id);
+    }
+
     /** Returns the names of a store's data files by the ids of their keys; the empty id stands for none. */
     public static SortedMap<String, List<String>> filesByKey(Folder folder) throws IOException {
         return KeyChange.filesByKey(folder);
