@@ -15,7 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has {@code @Locked} and {@code @LeaderOnly} decided by the members of a store: {@code reknit.locks.type = cluster}.
+ * Makes a cluster the lock store for {@code @Locked} and {@code @LeaderOnly}: {@code reknit.locks.type = cluster}.
  *
  * @hidden Internal; not part of the API.
  */

@@ -60,7 +60,10 @@ import java.util.function.Consumer;
 import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
-/** The part that this process has in a cluster: a member of a Raft group, whose log has the calls on all objects of one store. */
+/**
+ * This process as a member of a Raft group, whose log has the calls on all objects of one store. It assembles the
+ * member, and runs its periodic tasks.
+ */
 final class ClusterStore implements ReplicatedStore {
     private final Environment environment = Environment.current();
     private final ClusterSettings settings;
@@ -89,7 +92,9 @@ final class ClusterStore implements ReplicatedStore {
     private final PeriodicTasks tasks;
     private final @Nullable BackupSchedule backups;
 
-    /** The member goes on until the process is gone, since other hooks may call its objects; but it leads no more. */
+    /**
+     * At exit, the member gives up its leadership but keeps running, since other shutdown hooks may call its objects.
+     */
     private volatile @Nullable ExitHook atEnd;
 
     private boolean memberListChecked;
@@ -375,7 +380,7 @@ final class ClusterStore implements ReplicatedStore {
         }
     }
 
-    /** All objects at one moment, as the checkpoints of a new store, for a backup. Its folder is the same each time. */
+    /** Copies all objects at one log entry into a new store, for a backup. The copy always uses the same folder. */
     private Store copy() {
         calls.awaitFormed(state, "The backup");
         compaction.compactAll();

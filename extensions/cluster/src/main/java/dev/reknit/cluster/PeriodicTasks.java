@@ -14,10 +14,10 @@ final class PeriodicTasks implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Monitor monitor;
 
-    /** One step. */
+    /** One run of a task. */
     @FunctionalInterface
     interface Task {
-        /** Whether all is well, so that the next step can wait. */
+        /** Returns false if the next run should come soon. */
         boolean run() throws IOException;
     }
 
@@ -25,7 +25,7 @@ final class PeriodicTasks implements AutoCloseable {
         this.monitor = monitor;
     }
 
-    /** A step that is never urgent. */
+    /** A task that always runs at the normal interval. */
     @FunctionalInterface
     interface Routine {
         void run() throws IOException;

@@ -14,11 +14,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the calls of this member share entries of the log, since an entry costs Ratis far more than a call costs its object. A call is sent at once unless others are
- * under way; all that have come meanwhile go as one {@link Command.Batch} when those are answered. It has no thread of its own. Safe for use by several threads.
+ * Lets the calls and proposals of this member share log entries, since an entry costs Ratis far more than a call costs
+ * its object. A command is sent at once unless others are in flight. Those that arrive meanwhile are sent as one
+ * {@link Command.Batch} when the earlier ones are answered. It has no thread of its own. Thread-safe.
  */
 final class Batches {
-    /** While so many calls are under way, others wait. With one, two callers are slower than without batches; with more, batches are smaller. */
+    /**
+     * While this many commands are in flight, others wait. With one, two callers are slower than without batches; with
+     * more, batches are smaller.
+     */
     static final int BUSY = 2;
 
     static final int MAX_CALLS = 256;
@@ -26,7 +30,7 @@ final class Batches {
     /** Longer calls go alone, so that no batch is too long for the log. */
     static final int MAX_CALL_BYTES = 8 << 10;
 
-    /** An entry that is not answered for so long holds up no others: its leader may be gone. */
+    /** An entry that is unanswered for this long no longer delays others, since its leader may be gone. */
     static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final BiFunction<Peer, byte[], CompletableFuture<byte[]>> log;
@@ -44,13 +48,19 @@ final class Batches {
         }
     }
 
-    /** {@code log} has a leader append an entry, without waiting or throwing, and completes with its {@link Answer}. */
+    /**
+     * {@code log} sends an entry to a leader without blocking or throwing, and completes with the encoded
+     * {@link Answer}.
+     */
     Batches(BiFunction<Peer, byte[], CompletableFuture<byte[]>> log, LongSupplier nanos) {
         this.log = log;
         this.nanos = nanos;
     }
 
-    /** Has a call of up to {@link #MAX_CALL_BYTES} appended. It fails as its entry does. Who waits for it has to call {@link #goOn} now and then. */
+    /**
+     * Appends a command of up to {@link #MAX_CALL_BYTES}. The future fails if its entry does. A thread that waits for
+     * it has to call {@link #sendReady} periodically.
+     */
     CompletableFuture<Answer> append(Peer leader, Command command) {
         Waiting one = new Waiting(leader, command, new CompletableFuture<>());
         synchronized (this) {
@@ -60,7 +70,7 @@ final class Batches {
         return one.answer;
     }
 
-    /** Sends what need not wait any longer. */
+    /** Sends the commands that need not wait any longer. */
     void goOn() {
         for (Entry next = next(); next != null; next = next()) {
             send(next);

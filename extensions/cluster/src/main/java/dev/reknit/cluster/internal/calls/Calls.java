@@ -34,14 +34,15 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a call to the leader until it is committed, always with the same number, so that it is applied once. The result
- * is the leader's or this member's own, whichever comes first. Thread-safe.
+ * Sends a call to the leader until it is committed, always with the same number, so that it is applied once. Its result
+ * comes from the recorded outcome, or under an older protocol from the leader or this member, whichever is first.
+ * Thread-safe.
  */
 public final class Calls {
-    /** How often who waits for an answer looks whether there is another leader. More often slows a busy member. */
+    /** How often a waiting caller checks whether the leader has changed. A shorter interval slows a busy member. */
     private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** How often who has no leader looks for one. */
+    /** How often a caller without a leader checks for one. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final ClusterSettings settings;
@@ -54,7 +55,7 @@ public final class Calls {
     private final ClockExchange clock;
     private final Batches batches = new Batches(this::ask, System::nanoTime);
 
-    /** Whether the locks of this program are in this log. */
+    /** Whether this cluster is the application's lock store, so that calls carry fencing tokens. */
     private volatile boolean fenced;
 
     /** Waits for the decision of a call. */
@@ -108,7 +109,7 @@ public final class Calls {
         });
     }
 
-    /** Waits until the group has its members, and this one has all that is in its log. */
+    /** Waits until the cluster has formed, and this member has applied all acknowledged entries. */
     public void awaitFormed(ReplicatedState state, String method) {
         if (!reads.await(() -> state.isFormed(settings))) {
             throw reads.noMajority(method);
@@ -184,7 +185,7 @@ public final class Calls {
         return here.join();
     }
 
-    /** Appends something that may be there twice; returns the index of its entry. */
+    /** Appends an idempotent command, and returns the index of its entry. */
     public long append(Command command, String method) {
         return Objects.requireNonNull(send(command, new CompletableFuture<>(), method, false))
                 .index();
@@ -227,9 +228,9 @@ public final class Calls {
     /**
      * Sends a command until it is in the log of a majority.
      *
-     * @param here completes if this member finds it there before anybody answers
-     * @param wasSent whether another attempt has sent it, and may have been heard
-     * @return what the leader says; null if {@code here} is done
+     * @param here completes if this member has the outcome before the leader answers
+     * @param wasSent whether an earlier attempt has sent it, so that it may be in the log already
+     * @return the leader's answer; null if {@code here} is done
      */
     private @Nullable Answer send(Command command, CompletableFuture<?> here, String method, boolean wasSent) {
         byte[] entry = command.encoded();

@@ -9,7 +9,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Locks and leads in the log of a cluster; {@link LeaseTable} has the rules. */
+/** Keeps the leases of locks and leader elections in the cluster's log. {@link LeaseTable} has the rules. */
 public final class ClusterLeaseStore implements LeaseStore {
     /** A minimum hold time is a second lease, so that members of earlier versions can apply the log. */
     private static final String HOLD = "hold ";

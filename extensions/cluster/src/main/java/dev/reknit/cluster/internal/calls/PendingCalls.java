@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of this process that were sent, and of which it has not made all itself yet. Safe for use by several threads. */
+/** The calls of this process that wait for their outcome. Thread-safe. */
 public final class PendingCalls implements ReplicatedState.Listener {
     private static final int LOOK_EVERY = 1_000;
     private static final long FORGOTTEN_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -36,10 +36,10 @@ public final class PendingCalls implements ReplicatedState.Listener {
     /**
      * A call that was sent, or is about to be.
      *
-     * @param number that it has in this process, however often it is sent
-     * @param made completes when this process has made it
+     * @param number identifies it within this process, however often it is sent
+     * @param made completes when this process has its outcome
      * @param since when it began, by {@link System#nanoTime}
-     * @param isSent whether an attempt before this one has sent it
+     * @param isSent whether an earlier attempt has sent it
      */
     record Pending(long number, CompletableFuture<Made> made, long since, boolean isSent) {
         Pending again() {
@@ -112,12 +112,12 @@ public final class PendingCalls implements ReplicatedState.Listener {
         this.monitor = monitor;
     }
 
-    /** What tells the calls of this process from others. */
+    /** Returns the id that distinguishes the calls of this process from those of others. */
     UUID process() {
         return process;
     }
 
-    /** Takes a number for a call. */
+    /** Registers a call under the next number. */
     Pending begin() {
         Pending begun = new Pending(numbers.incrementAndGet(), new CompletableFuture<>(), System.nanoTime(), false);
         waiting.put(begun.number, begun);
@@ -131,7 +131,7 @@ public final class PendingCalls implements ReplicatedState.Listener {
         return numbers.get() > 0;
     }
 
-    /** Its outcome is known. One that is not may be asked for by another attempt. */
+    /** Forgets a call whose outcome is known. Any other stays, since a later attempt may ask for it. */
     void end(Pending call) {
         waiting.remove(call.number);
     }

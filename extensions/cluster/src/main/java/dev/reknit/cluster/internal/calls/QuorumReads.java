@@ -25,26 +25,26 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the entry of the log that a read has to wait for, so that it sees every call that has returned before.
+ * Finds the log entry that a read has to wait for, so that it sees every call that has returned before.
  *
- * <p>A call returns when a majority of the members has it in their logs. So of any majority that is asked later, one at least has it, and the highest end of their logs is not before
- * it. A state that has all entries up to there has the call. Nothing depends on who leads, or on clocks. This is the quorum read of Charapko, Ailijiang and Demirbas,
- * <i>Linearizable Quorum Reads in Paxos</i>, HotStorage 2019.
+ * <p>A call returns when a majority has it in their logs. Any later majority includes one of those members, so the
+ * highest end of its logs is at or after the call. Nothing depends on the leader or on clocks. This is the quorum read
+ * of Charapko, Ailijiang and Demirbas, <i>Linearizable Quorum Reads in Paxos</i>, HotStorage 2019.
  *
- * <p>The linearizable reads of Ratis 3.3.0 do not do: a leader that has asked the others once does not ask them again until another entry is certain, so one that was
- * deposed meanwhile answers with an old state.
+ * <p>The linearizable reads of Ratis 3.3.0 are not sufficient: a leader that has confirmed its leadership once does not
+ * confirm it again until another entry is committed, so a deposed leader answers with stale state.
  *
- * <p>All reads that wait are served by one request, but by none that was asked before they began. Safe for use by several threads.
+ * <p>Waiting reads share one poll, but never one that was started before they began. Thread-safe.
  */
 final class QuorumReads {
     private final ClusterSettings settings;
     private final Node node;
     private final Connections connections;
 
-    /** What is under way; null if nothing is. */
+    /** The running poll; null if there is none. */
     private @Nullable CompletableFuture<TermIndex> asked;
 
-    /** For those who have come since that began. */
+    /** The poll for the reads that have arrived since the running one started. */
     private @Nullable CompletableFuture<TermIndex> next;
 
     QuorumReads(ClusterSettings settings, Node node, Connections connections) {
@@ -53,7 +53,7 @@ final class QuorumReads {
         this.connections = connections;
     }
 
-    /** An entry that is not before any call that has returned by now. Fails if no majority answers. */
+    /** Returns an entry at or after every call that has returned by now. The future fails if no majority answers. */
     CompletableFuture<TermIndex> end() {
         CompletableFuture<TermIndex> mine;
         synchronized (this) {
@@ -90,7 +90,7 @@ final class QuorumReads {
         }
     }
 
-    /** One request to all. */
+    /** One request to all voting members. */
     private final class Poll {
         private final CompletableFuture<TermIndex> answer;
         private final RaftConfiguration members;
@@ -111,7 +111,7 @@ final class QuorumReads {
             }
         }
 
-        /** Who knows of other members than this one does is not counted: this one has to learn of them first, and ask again. */
+        /** An answer with a newer membership fails the poll: this member has to learn that membership first. */
         private synchronized void answered(RaftPeerId from, @Nullable LogEnd end) {
             boolean outdated = end != null && end.members().replaces(Roster.of(members));
             if (end == null || outdated) {

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
-/** Waits until the state of this member has all calls that have returned anywhere. Safe for use by several threads. */
+/** Waits until this member has applied all calls that have returned anywhere. Thread-safe. */
 public final class Reads {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -26,10 +26,10 @@ public final class Reads {
     private final Monitor monitor;
     private final QuorumReads quorum;
 
-    /** The last entry that this program has seen the effect of. */
+    /** The last entry whose effect the application has seen. */
     private final AtomicLong seen = new AtomicLong();
 
-    /** Until when the state is young enough for reads that ask nobody. */
+    /** Until this time, reads may use the local state without a poll; see {@code maxReadAge}. */
     private volatile long youngNanos = System.nanoTime();
 
     private volatile boolean caughtUp;
@@ -49,7 +49,7 @@ public final class Reads {
         }
     }
 
-    /** A call of this program has returned. */
+    /** Notes that the application has seen the effect of an entry. */
     void wrote(long index) {
         seen.accumulateAndGet(index, Math::max);
     }
@@ -59,7 +59,7 @@ public final class Reads {
         return Math.max(seen.get(), node.machine().applied().getIndex());
     }
 
-    /** Waits for the calls of this program, and for those of others that are older than {@code maxReadAge}. */
+    /** Waits for the calls of this process, and for those of others that are older than {@code maxReadAge}. */
     public void awaitRecent(String method) {
         if (youngNanos - System.nanoTime() > 0) {
             await(seen.get(), method);
@@ -99,19 +99,19 @@ public final class Reads {
         return null;
     }
 
-    /** Whether the state has an entry in time that is certain. */
+    /** Waits until a committed entry is applied here. Returns false on a timeout. */
     public boolean has(long index) {
         return await(() -> node.machine().applied().getIndex() >= index);
     }
 
-    /** The same; throws a {@link NoQuorumException} if not. */
+    /** Like {@link #has}, but throws a {@link NoQuorumException} on a timeout. */
     public void await(long index, String method) {
         if (!has(index)) {
             throw noMajority(method);
         }
     }
 
-    /** Whether entries make something true in time. */
+    /** Waits until applied entries make a condition true. Returns false on a timeout. */
     public boolean await(BooleanSupplier condition) {
         return await(condition, System.nanoTime() + settings.patience().toNanos());
     }
@@ -135,7 +135,7 @@ public final class Reads {
         }
     }
 
-    /** Whether who waits is to go on with that. */
+    /** Returns false after the deadline, an interrupt, or the closing of this member. */
     public boolean goesOn(long deadline) {
         return deadline - System.nanoTime() > 0
                 && !connections.isClosed()
@@ -146,7 +146,7 @@ public final class Reads {
         return refusal(method, "has not reached a majority", null);
     }
 
-    /** {@code what} this member has failed to do. */
+    /** Returns the exception for a rejected call. {@code what} says what this member has failed to do. */
     public NoQuorumException refusal(String method, String what, @Nullable Throwable cause) {
         String why = what + " for " + settings.patience().toMillis() + " ms. " + monitor.advice();
         if (connections.isClosed()) {

@@ -209,7 +209,7 @@ public record ClusterSettings(
         return new InetSocketAddress(whole.substring(0, colon), Integer.parseInt(whole.substring(colon + 1)));
     }
 
-    /** Such as {@code a = 10.0.0.1:7000, b = 10.0.0.2:7000}; of none or one if there is no cluster. */
+    /** Parses a list such as {@code a = 10.0.0.1:7000, b = 10.0.0.2:7000}. Fewer than two members mean no cluster. */
     static Map<String, String> members(StoreSettings settings) {
         Map<String, String> members = new TreeMap<>();
         try {
@@ -262,22 +262,22 @@ public record ClusterSettings(
         return all;
     }
 
-    /** Where the store of this program was before it had others. */
+    /** Returns the folder that the store used before it was replicated. */
     public Path folderBefore() {
         return Objects.requireNonNull(folder.toAbsolutePath().getParent());
     }
 
-    /** Whoever is at the address of a member. */
+    /** Returns a configured member, with whichever folder it has now. */
     public Peer peer(String member) {
         return new Peer(member, Objects.requireNonNull(members.get(member)));
     }
 
-    /** A member that has not answered for so long may be gone. */
+    /** Returns the time after which a member that has not answered may be gone. */
     public Duration answerTimeout() {
         return leaderTimeout.plusSeconds(1);
     }
 
-    /** The same for all members, and another one for each store. */
+    /** Returns the id of the Raft group, which is derived from the name of the store. */
     public UUID group() {
         return ReplicatedStore.id(name);
     }

@@ -45,7 +45,7 @@ public final class Admission {
         this.monitor = monitor;
     }
 
-    /** Takes the next step, if this member is not in the group. */
+    /** Takes the next step towards membership, if this member is out of service. */
     public void goOn(List<Report> all) throws IOException {
         String storageFailure = node.storageFailure();
         if (storageFailure == null) {
@@ -148,7 +148,7 @@ public final class Admission {
                 .max(Comparator.comparing(Report::term));
     }
 
-    /** Whether the members that a leader names are agreed on, and not of before what this one knows. */
+    /** Returns whether the leader's membership is committed, and at least as new as this member's. */
     private static boolean isCertain(Report leader, Report own) {
         return leader.applied() >= leader.peersIndex() && leader.peersIndex() >= own.peersIndex();
     }

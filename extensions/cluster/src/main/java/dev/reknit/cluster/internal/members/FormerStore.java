@@ -240,7 +240,7 @@ public final class FormerStore {
         }
     }
 
-    /** Members on one machine may have the same. */
+    /** Retries while the store is locked, since members on one machine may share it. */
     private Store open() {
         long deadline = System.nanoTime() + settings.patience().toNanos();
         while (true) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * two processes with one name do not displace each other, and a removed voter stays out. Thread-safe.
  */
 public final class Membership {
-    /** A new member gets all objects meanwhile. */
+    /** The time limit of a membership change, during which a new member receives all objects. */
     private static final Duration CHANGE = Duration.ofMinutes(10);
 
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -128,7 +128,7 @@ public final class Membership {
         }
     }
 
-    /** Who answers at the address of a member, which has to be itself. */
+    /** Returns the member that answers at a peer's address, and throws if that is another one. */
     Peer checkAddress(Peer peer) {
         Report there = reports.of(peer.anyFolder());
         if (!there.answers()) {
@@ -244,7 +244,7 @@ public final class Membership {
         return Wire.NOTHING;
     }
 
-    /** Has another member lead, if this one does and another one can; so nobody has to find out that this one is gone. */
+    /** Transfers the leadership if possible, which spares the others an election timeout. */
     public void resign() {
         if (!node.leads()) {
             return;

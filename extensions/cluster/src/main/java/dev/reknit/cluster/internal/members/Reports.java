@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
-/** Tells how this member stands, and asks the others. Safe for use by several threads. */
+/** Builds this member's {@link Report}, and polls those of the others. Thread-safe. */
 public final class Reports {
     private final ClusterSettings settings;
     private final Node node;
@@ -33,7 +33,7 @@ public final class Reports {
     private final Health health;
     private final boolean inherits;
 
-    /** Whether all have said that they know batches, when all were asked last. */
+    /** Whether all members supported batches at the last poll. */
     private volatile boolean updated;
 
     public Reports(
@@ -121,7 +121,7 @@ public final class Reports {
                 .toList();
     }
 
-    /** Whether a {@code Command.Batch} stops no member that would go on without it. Once the log has one, none is asked any more. */
+    /** Returns whether all members can read a batch. That is certain once the log has one. */
     public boolean allKnowBatches() {
         return updated || state.batched() > 0;
     }
@@ -157,7 +157,7 @@ public final class Reports {
         }
     }
 
-    /** Whether most of some members run and have a vote. */
+    /** Returns whether a majority of some members is running and has a vote. */
     boolean haveMajority(Collection<Peer> peers) {
         return of(peers).stream().filter(Report::votes).count() > peers.size() / 2;
     }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Publishes a member's events and meters, and knows why it is out of service. Thread-safe. */
 public final class Monitor {
-    /** So many times the {@code leaderTimeout} pass without a majority before somebody is told. */
+    /** An outage is reported after this many election timeouts without a majority. */
     private static final int OUTAGE = 3;
 
     private final ClusterSettings settings;
@@ -43,7 +43,7 @@ public final class Monitor {
     private final AtomicReference<String> whyOut = new AtomicReference<>("");
     private final Map<Condition, String> troubles = new ConcurrentHashMap<>();
 
-    /** What the members said last. */
+    /** The latest reports of the members. */
     private volatile List<Report> reports = List.of();
 
     private volatile IntSupplier stopped = () -> 0;
@@ -112,12 +112,12 @@ public final class Monitor {
         return reports.stream().filter(each -> !each.answers());
     }
 
-    /** Whether a member has answered when it was asked last. */
+    /** Returns whether a member has answered the latest poll. */
     public boolean reaches(Peer peer) {
         return unreachable().noneMatch(each -> each.peer().name().equals(peer.name()));
     }
 
-    /** Takes note of how the members stand. */
+    /** Records the result of a poll, and reports an outage. */
     public synchronized void saw(List<Report> all, boolean hasQuorum) {
         boolean first = reports.isEmpty();
         reports = all;
@@ -160,12 +160,12 @@ public final class Monitor {
         stopped = () -> 0;
     }
 
-    /** Why this member is not in the group; empty if it is. */
+    /** Returns why this member is out of service; empty if it is not. */
     public String whyOut() {
         return Objects.requireNonNull(whyOut.get());
     }
 
-    /** What is known of why there is no majority, as the end of a message. */
+    /** Returns the known reasons for a missing majority, as the end of a message. */
     public String advice() {
         String out = whyOut();
         return (out.isEmpty()
@@ -181,14 +181,14 @@ public final class Monitor {
         whyOut.set("");
     }
 
-    /** It is not in the group, and will be without anybody's help. */
+    /** Notes that this member is out of service, and will join without an operator. */
     public void waiting(String why) {
         if ("".equals(whyOut.getAndSet(why))) {
             environment.publish(new ClusterEvent.Waiting(store, member));
         }
     }
 
-    /** It is not in the group, and somebody has to look. */
+    /** Reports that this member is out of service, and needs an operator. */
     public void out(ClusterCode code, String why) {
         whyOut.set(why);
         troubled(code.with(why));
@@ -229,7 +229,7 @@ public final class Monitor {
         }
     }
 
-    /** A call has ended; {@code failure} is null if it returned. */
+    /** Counts a call; {@code failure} is null if it returned. */
     public void called(@Nullable Throwable failure) {
         if (failure instanceof OutcomeUnknownException) {
             meters.unknown().increment();

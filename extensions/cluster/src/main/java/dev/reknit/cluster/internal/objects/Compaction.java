@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Folds calls into the states of their objects, so that heap and snapshots do not grow with history. For a passive
- * object a temporary stand-in executes the calls. If its class allows none, the state is copied from a member that has
- * executed them, which the caller's member has. Neither holds the monitor of the state. Thread-safe.
+ * object whose state is not in the log, a temporary stand-in executes the calls. If its class allows none, or it
+ * computes another outcome, the state is copied from a member that has executed them. Neither holds the monitor of the
+ * state. Thread-safe.
  */
 public final class Compaction {
     private final ReplicatedState state;

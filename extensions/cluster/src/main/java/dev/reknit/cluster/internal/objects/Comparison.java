@@ -149,7 +149,7 @@ public final class Comparison {
         });
     }
 
-    /** Takes the next step. */
+    /** Takes the next step of the comparison and its repairs. */
     public void goOn() {
         ReplicatedState.Sample sample = state.takeSample();
         if (sample != null) {

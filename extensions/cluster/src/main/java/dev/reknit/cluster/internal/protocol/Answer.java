@@ -6,17 +6,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What the leader says of an entry to the member that has sent it.
+ * The leader's reply to the member that has sent an entry.
  *
  * @param index of the entry
- * @param result what the call returned, encoded; empty if the leader does not say: the call threw, the leader has no such object, or has made the call before. The member
- *     learns it when it makes the call itself. For a {@link Command.Batch}, that of each call behind its length
+ * @param result the encoded result of a call. Empty unless the leader has just executed the call without an exception,
+ *     which it does only while the protocol records no outcomes. For a {@link Command.Batch}, the result of each
+ *     command, prefixed by its length
  */
 public record Answer(long index, byte[] result) {
     /** A longer result of a call in a batch is left out, so that all fit into one message. */
     private static final int MAX_JOINED_BYTES = 1 << 20;
 
-    /** The result of a batch, from those of its calls. */
+    /** Joins the results of the commands of a batch. */
     public static byte[] joined(List<byte[]> results) {
         return Wire.bytes(to -> {
             for (byte[] each : results) {
@@ -25,7 +26,7 @@ public record Answer(long index, byte[] result) {
         });
     }
 
-    /** The answer to each call of its entry. */
+    /** Splits it into one answer for each command of its entry. */
     public List<Answer> split(int calls) {
         if (calls == 1) {
             return List.of(this);

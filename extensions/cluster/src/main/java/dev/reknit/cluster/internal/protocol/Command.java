@@ -13,16 +13,16 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** An entry of the log that all members have. Its first byte says which. Each may be there twice. */
+/** An entry of the replicated log. Its first byte identifies the kind. Any entry may be appended twice. */
 public sealed interface Command {
     /**
      * A journaled call.
      *
-     * @param tokens of the locks that its caller has: it is made only if they are still held
-     * @param process whose call it is
-     * @param number of the call in that process; the same each time when it is sent again
+     * @param tokens the fencing tokens of its caller's locks: it is applied only if they are still held
+     * @param process identifies the caller's process
+     * @param number of the call in that process; unchanged when it is sent again
      * @param millis its time, which the leader replaces by its own
-     * @param call as a replica of the object has encoded it
+     * @param call the encoded method and arguments
      */
     record Call(long[] tokens, UUID process, long number, long millis, Member object, byte[] call) implements Command {
         public static final long[] NO_TOKENS = {};
@@ -93,16 +93,16 @@ public sealed interface Command {
     }
 
     /**
-     * A part of what an object holds that the others do not know yet. The first that is complete counts.
+     * One chunk of the initial state of a new object. The first state that is complete in the log counts.
      *
-     * @param withCalls whether the parts have calls behind the state
-     * @param founding tells it from what others offer
+     * @param withCalls whether the state is followed by calls to replay
+     * @param founding distinguishes the chunks from those of a state that another member offers
      */
     record Found(boolean withCalls, Member object, UUID founding, int part, int parts, byte[] bytes)
             implements Command {
         private static final int PART_BYTES = 1 << 20;
 
-        /** All parts of an object. */
+        /** Splits an initial state into chunks. */
         public static Stream<Found> of(Member object, ReplicatedStore.Saved saved) {
             boolean withCalls = !saved.later().isEmpty();
             byte[] whole = withCalls ? Wire.bytes(to -> Wire.write(saved, to)) : saved.state();
@@ -126,7 +126,7 @@ public sealed interface Command {
         }
     }
 
-    /** Each member takes the hashes of its objects here. */
+    /** Makes each member sample its objects at this entry, for a comparison. */
     record Compare() implements Command {
         @Override
         public void write(DataOutput to) throws IOException {
@@ -134,7 +134,7 @@ public sealed interface Command {
         }
     }
 
-    /** An object is in the former store of a member, which alone can say what it begins with. */
+    /** Reserves an object whose initial state only one member can recover from its former store. */
     record Reserve(Member object, String member) implements Command {
         @Override
         public void write(DataOutput to) throws IOException {
@@ -144,7 +144,7 @@ public sealed interface Command {
         }
     }
 
-    /** An earlier call is given up; {@code index} is its place. */
+    /** Skips an earlier call; {@code index} is its place, as {@code ReplicatedState} defines it. */
     record Skip(long index) implements Command {
         @Override
         public void write(DataOutput to) throws IOException {
@@ -154,13 +154,13 @@ public sealed interface Command {
     }
 
     /**
-     * Takes a lease that is free, or has run out.
+     * Acquires a lease that is free, or has expired.
      *
-     * @param request tells it from others
-     * @param holder who asks, in words
-     * @param over the entry that has last renewed a lease which has run out; 0 for none
-     * @param millis the time of who asks
-     * @param above what the token has to exceed
+     * @param request distinguishes it from competing attempts
+     * @param holder describes the requester, for messages
+     * @param over the entry that last renewed the expired lease; 0 for a free one
+     * @param millis the time of the request
+     * @param above a value that the fencing token has to exceed
      */
     record Take(String name, UUID request, String holder, long lengthNanos, long over, long millis, long above)
             implements Command {
@@ -182,7 +182,7 @@ public sealed interface Command {
         }
     }
 
-    /** Renews a lease, or with {@code goesOn} false gives it back. */
+    /** Renews a lease, or releases it if {@code renews} is false. */
     record Hold(String name, long token, boolean goesOn) implements Command {
         @Override
         public void write(DataOutput to) throws IOException {
@@ -308,9 +308,9 @@ public sealed interface Command {
     }
 
     /**
-     * Undoes {@link #encoded}.
+     * Decodes an {@linkplain #encoded encoded} command.
      *
-     * @throws IllegalStateException if a later version has written it
+     * @throws IllegalStateException if a later release has written it
      */
     static Command read(byte[] bytes) {
         return Wire.read(bytes, from -> {

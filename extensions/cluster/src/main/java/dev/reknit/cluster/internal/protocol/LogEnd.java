@@ -6,10 +6,10 @@ import java.io.IOException;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * How far the log of one member goes, with entries that are not certain yet.
+ * The end of one member's log, including uncommitted entries.
  *
- * @param last its last entry. If that is lost with its leader, one of a later term comes after all that were certain
- * @param members who they are, as far as this one knows
+ * @param last its last entry. If that is lost with its leader, an entry of a later term follows all committed ones
+ * @param members the membership, as far as that member knows
  */
 public record LogEnd(TermIndex last, Roster members) {
     public static LogEnd read(DataInput from) throws IOException {

@@ -35,7 +35,7 @@ public record Peer(String id, String address) {
         return name(id);
     }
 
-    /** Whoever has its name and address now. */
+    /** Returns the peer that matches any folder with this name and address. */
     public Peer anyFolder() {
         return new Peer(name(), address);
     }

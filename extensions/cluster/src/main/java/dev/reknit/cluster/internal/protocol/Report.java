@@ -8,18 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a member says of itself.
+ * A member's status, as it reports it to the others.
  *
- * @param applied the last entry that its state has
- * @param peersIndex the entry that names the {@code peers}
- * @param inherits whether it has a store from the time when it was alone
- * @param configured its list of members
+ * @param applied the last entry that it has applied
+ * @param peersIndex the entry that lists the {@code peers}
+ * @param hasFormerStore whether it has a store from before it was replicated
+ * @param configured its configured list of members
  * @param problem empty if there is none
- * @param peers the members, as far as it knows; none if it is new
- * @param batched as {@code ReplicatedState.batched}; negative if it has not said, as versions do that know no batches
+ * @param peers the voting members, as far as it knows; none if it is new
+ * @param batched as {@code ReplicatedState.batched}; negative from a release without batches
  * @param protocol the newest {@link Protocol} version that it supports
- * @param generation distinguishes a cluster that was recovered from its predecessors: the time at which it was founded
- *     from existing data, otherwise 0. {@link #NO_GENERATION} for a member without a log
+ * @param generation distinguishes a recovered cluster from its predecessors: the time at which it was founded from
+ *     existing data, otherwise 0. {@link #NO_GENERATION} for a member without a log
  * @param stopped whether its server is stopped, so that empty {@code peers} do not mean that it is new
  * @param listeners the non-voting members, as far as it knows
  */
@@ -133,7 +133,7 @@ public record Report(
         return isInService() && role != Role.LISTENER;
     }
 
-    /** Whether it takes another one for a member. */
+    /** Returns whether its membership includes a peer. */
     public boolean knows(Peer other) {
         return (other.isListener() ? listeners : peers)
                 .stream().anyMatch(each -> each.id().equals(other.id()));

@@ -5,9 +5,9 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
 
 /**
- * Who the members are, by an entry of the log.
+ * The membership according to one log entry.
  *
- * @param ids of the members, and during a change of those before, as one text
+ * @param ids of the members, and during a change also of the previous ones, as one string
  */
 public record Roster(long index, String ids) {
     public static Roster of(RaftConfiguration members) {
@@ -26,7 +26,10 @@ public record Roster(long index, String ids) {
                 .toString();
     }
 
-    /** The index alone does not tell: each new leader names the same members again, and Ratis may miss that. */
+    /**
+     * Returns whether this is a later, different membership. Each new leader repeats the current one, and Ratis may
+     * miss that entry.
+     */
     public boolean replaces(Roster other) {
         return index > other.index && !ids.equals(other.ids);
     }

@@ -15,7 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 
-/** How values stand in entries, snapshots and messages. */
+/** Encodes and decodes the values in log entries, snapshots and messages. */
 public final class Wire {
     public static final byte[] NOTHING = {};
 
@@ -27,7 +27,7 @@ public final class Wire {
         void write(DataOutputStream to) throws IOException;
     }
 
-    /** Reads one. */
+    /** Reads a message. */
     @FunctionalInterface
     public interface Reader<T> {
         T read(DataInputStream from) throws IOException;
@@ -105,7 +105,7 @@ public final class Wire {
         return new UUID(from.readLong(), from.readLong());
     }
 
-    /** All that is left of a message. */
+    /** Reads the rest of a message. */
     public static byte[] readRest(DataInputStream from) throws IOException {
         byte[] bytes = new byte[from.available()];
         from.readFully(bytes);

@@ -44,9 +44,12 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Connects a {@link ReplicatedState} with Ratis: gives it the entries of the log, and writes and reads its snapshots. */
+/** Adapts a {@link ReplicatedState} to Ratis: passes it the committed entries, and writes and reads its snapshots. */
 public final class Machine extends BaseStateMachine {
-    /** Calls are in memory until the next snapshot. They may take so much, or as much as the last one. */
+    /**
+     * Calls stay in memory until the next snapshot. One is due after this many bytes of entries, or the size of the
+     * last snapshot if that is more.
+     */
     private static final long UNSAVED_BYTES = 32 << 20;
 
     private static final long TRUNCATION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -58,7 +61,7 @@ public final class Machine extends BaseStateMachine {
     private final Truncations truncations = new Truncations();
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
 
-    /** Tells of each entry that was applied. */
+    /** Is notified after each applied entry. */
     private final Object progress = new Object();
 
     /** How many bytes of entries may come until a snapshot is due. */
@@ -91,7 +94,7 @@ public final class Machine extends BaseStateMachine {
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
 
-    /** A snapshot of the leader is about to take the place of what is there. Ratis insists on these states. */
+    /** Called before the leader's snapshot replaces the state. Ratis requires these life cycle transitions. */
     @Override
     public void pause() {
         truncations.discarded();
@@ -263,12 +266,12 @@ public final class Machine extends BaseStateMachine {
         }
     }
 
-    /** The members by the last entry that was applied and names them. */
+    /** Returns the membership according to the applied entries. */
     Roster roster() {
         return roster;
     }
 
-    /** The last entry that the state has. */
+    /** Returns the last applied entry. */
     public TermIndex applied() {
         return applied;
     }
@@ -284,7 +287,10 @@ public final class Machine extends BaseStateMachine {
         return state.place(applied.getIndex());
     }
 
-    /** Waits a while for the entry after one. An interrupt ends that, and is kept. */
+    /**
+     * Waits a limited time until a later entry is applied. An interrupt ends the wait, and the thread stays
+     * interrupted.
+     */
     public void awaitAfter(TermIndex entry, long nanos) {
         synchronized (progress) {
             try {
@@ -297,7 +303,7 @@ public final class Machine extends BaseStateMachine {
         }
     }
 
-    /** The state is not what its last snapshot and the log amount to. */
+    /** Makes a snapshot due, because the state no longer follows from the last snapshot and the log. */
     public void saveSoon() {
         room.set(0);
     }

@@ -142,7 +142,7 @@ public final class MemberFolder implements AutoCloseable {
         return Files.exists(log);
     }
 
-    /** Moves log and snapshots out of the way, in place of those that were moved before; returns where to. */
+    /** Moves the log and the snapshots aside, replacing any that were moved before. Returns their new folder. */
     Path setAside() throws IOException {
         Path aside = folder.resolveSibling(folder.getFileName() + ".aside");
         if (hasLog()) {
@@ -152,7 +152,7 @@ public final class MemberFolder implements AutoCloseable {
         return aside;
     }
 
-    /** Writes a file that is there as a whole or not at all, and safe when this returns. */
+    /** Writes a file atomically and durably. */
     static void replace(Path file, Wire.Writer content) throws IOException {
         Path unfinished = file.resolveSibling("unfinished.tmp");
         try (FileOutputStream bytes = new FileOutputStream(unfinished.toFile());
@@ -168,7 +168,7 @@ public final class MemberFolder implements AutoCloseable {
         syncName(file);
     }
 
-    /** Makes the names in the folder of a file safe. */
+    /** Fsyncs the folder that contains a file. */
     public static void syncName(Path file) throws IOException {
         try (FileChannel parent = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
             parent.force(true);

@@ -69,7 +69,7 @@ public final class Node implements AutoCloseable {
     private volatile Machine machine;
     private volatile @Nullable RaftServer server;
 
-    /** What is wrong with its files; null if nothing is. */
+    /** Describes the damage to its files; null if there is none. */
     private volatile @Nullable String damage;
 
     /** Why the server is stopped until its disk accepts writes; otherwise null. */
@@ -96,7 +96,7 @@ public final class Node implements AutoCloseable {
         this.machine = new Machine(state, metadata, monitor, settings.snapshotEvery());
     }
 
-    // ---- its life
+    // ---- life cycle
 
     /** Starts or restarts the server. It stays stopped if it is fenced, or has damaged files or a storage failure. */
     public synchronized void start() throws IOException {
@@ -162,7 +162,7 @@ public final class Node implements AutoCloseable {
         folder.fence();
     }
 
-    /** Ratis would end the whole program. */
+    /** Fails if the port is taken. Ratis would exit the JVM instead. */
     private void checkPort() throws IOException {
         try (ServerSocket probe = new ServerSocket()) {
             probe.setReuseAddress(true);
@@ -195,7 +195,7 @@ public final class Node implements AutoCloseable {
                 .build();
     }
 
-    /** Starts it as a new member; returns where its files are now. */
+    /** Restarts the server as a new member. Returns the folder to which its old files were moved. */
     public synchronized Path startAsNewMember() throws IOException {
         if (closed) {
             throw new IOException("it was closed");
@@ -206,7 +206,7 @@ public final class Node implements AutoCloseable {
         return aside;
     }
 
-    /** Takes part in the group: as its only member, or without a vote until it learns of the members. */
+    /** Creates the Raft group locally: with this member as its only voter, or empty until the leader admits it. */
     public synchronized void enter(boolean alone, long clusterGeneration) throws IOException {
         if (alone && division() != null) {
             Path unused = startAsNewMember(); // It has begun a group before, and has crashed before its first entry.
@@ -246,7 +246,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    // ---- how it stands
+    // ---- status
 
     public Peer self() {
         return self;
@@ -292,14 +292,14 @@ public final class Node implements AutoCloseable {
                 || (any != null && any.getInfo().getLifeCycleState().isClosingOrClosed());
     }
 
-    /** Ratis 3.3.0 forgets a change of members that arrives together with the cutting of its log, until it is started again. */
+    /** Ratis 3.3.0 ignores a membership change that arrives together with a log truncation, until it is restarted. */
     public boolean hasMissedMembers() {
         Roster applied = machine.roster();
         RaftServer.Division member = member();
         return member != null && applied.replaces(Roster.of(member.getRaftConf()));
     }
 
-    /** Its part in the group; null if it has none. */
+    /** Returns the server's instance of the Raft group; null if it has none. */
     public RaftServer.@Nullable Division division() {
         RaftServer running = server;
         try {
@@ -309,7 +309,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** The same; null unless the others have admitted it, and it runs. */
+    /** Like {@link #division}, but returns null unless it is admitted and running. */
     public RaftServer.@Nullable Division member() {
         RaftServer.Division member = division();
         return member != null
@@ -399,7 +399,7 @@ public final class Node implements AutoCloseable {
                 : any.getRaftConf().getCurrentPeers().stream().map(Peer::of).toList();
     }
 
-    /** Who leads; null if it does not know. */
+    /** Returns the leader; null if none is known. */
     @Nullable
     public Peer leader() {
         RaftServer.Division member = member();
@@ -421,16 +421,21 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    // ---- what it is asked
+    // ---- operations
 
-    /** Appends an entry; completes with its {@code Answer}. If it fails after this has returned, the entry may be in the log. */
+    /**
+     * Appends an entry, and completes with its encoded answer. If the future fails, the entry may still be in the log.
+     */
     public CompletableFuture<byte[]> append(byte[] command) {
         checkLeads();
         return submit(RaftClientRequest.writeRequestType(), Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
                 .thenApply(reply -> check(reply).getMessage().getContent().toByteArray());
     }
 
-    /** Has the leader tell this member how far the log is certain, which it would learn with the next entry or heartbeat. */
+    /**
+     * Fetches the commit index from the leader, which a follower would otherwise learn with the next entry or
+     * heartbeat.
+     */
     public void hurry() {
         if (!leads()) {
             var unused = submit(RaftClientRequest.readRequestType(), Message.EMPTY);

@@ -13,15 +13,15 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** How Ratis has to be set, so that it keeps what Reknit promises. Its defaults do not. */
+/** The settings with which Ratis keeps Reknit's guarantees. Its defaults do not. */
 public final class RatisSettings {
-    /** The longest entry of the log, with what Ratis adds to it. */
+    /** The size of the largest log entry, including the overhead of Ratis. */
     public static final int MAX_BYTES = 4 << 20;
 
     /** The log is purged and erased by whole segments. */
     public static final int SEGMENT_BYTES = 1 << 20;
 
-    /** A member that has just started has nobody to wait for. */
+    /** The first election timeout, since a cluster that has just started has no leader to wait for. */
     private static final long FIRST_MILLIS = 1_000;
 
     private static final long NEWCOMER_MILLIS = 10_000;
@@ -47,10 +47,10 @@ public final class RatisSettings {
     }
 
     private static void log(RaftProperties to) {
-        // Halves the syncs. The next leader tells the others what is certain.
+        // Halves the fsyncs. After a restart, the next leader determines the commit index.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(to, false);
         RaftServerConfigKeys.Log.setCorruptionPolicy(to, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-        // Else a follower that gets entries again while it writes them acknowledges those behind them, too, and drops
+        // Otherwise a follower that is resent entries while it writes them also acknowledges the later ones, but drops
         // them.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(to, false);
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(to, false);
@@ -64,7 +64,7 @@ public final class RatisSettings {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(to, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(to, Long.MAX_VALUE);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(to, 2);
-        // Else one that is asked for is not written within a thousand entries of the last.
+        // Otherwise a requested snapshot is not written within a thousand entries of the last.
         RaftServerConfigKeys.Snapshot.setCreationGap(to, 1);
         RaftServerConfigKeys.Log.setPurgeGap(to, 1);
     }
@@ -78,14 +78,14 @@ public final class RatisSettings {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(to, millis(Math.min(leaderMillis, FIRST_MILLIS)));
         // A leader that has lost its majority may be the only one that can be elected when that is back.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(to, millis(leaderMillis));
-        // A member that is back would wait up to five seconds for its entries.
+        // By default, a member that returns waits up to five seconds for its entries.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(to, "10ms,5, 250ms," + (Integer.MAX_VALUE - 5));
-        // Sessions tell a call that is sent twice; this cache only takes memory.
+        // Sessions deduplicates calls; this cache only takes memory.
         RaftServerConfigKeys.RetryCache.setExpiryTime(to, TimeDuration.valueOf(2, TimeUnit.SECONDS));
-        // A member that was suspended for a minute would end for good.
+        // By default, a server that was paused for a minute closes permanently.
         RaftServerConfigKeys.setCloseThreshold(to, TimeDuration.valueOf(1, TimeUnit.DAYS));
-        // See QuorumReads. This only makes the leader tell how far the log is certain, so a lease would do; but that
-        // trusts clocks.
+        // Reknit uses the reads of Ratis only to fetch the commit index; see QuorumReads. A leader lease would depend
+        // on clocks.
         RaftServerConfigKeys.Read.setOption(to, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(to, false);
     }

@@ -21,8 +21,9 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks members, this one included, and tries nothing again: that is for those who know what a request means. The client of Ratis does not do: it says "not the leader" also of calls
- * that are in the log, and will be made. Safe for use by several threads.
+ * Sends requests to members, including this one. It never retries, since only the sender knows whether a request is
+ * idempotent. The client of Ratis is unsuitable: it reports "not the leader" also for calls that are in the log and
+ * will be applied. Thread-safe.
  */
 public final class Connections implements AutoCloseable {
     private final Supplier<Peer> identity;
@@ -39,7 +40,10 @@ public final class Connections implements AutoCloseable {
                 : GrpcUtil.buildSslContextForClient(settings.tls().config());
     }
 
-    /** Completes with the answer, or with what {@link RequestException#of} explains. This member itself has no time limit. */
+    /**
+     * Sends a request. {@link RequestException#of} classifies a failure of the future. A request to this member has no
+     * time limit.
+     */
     public CompletableFuture<byte[]> ask(Peer whom, Request request, Wire.Writer content, Duration limit) {
         Peer self = identity.get();
         byte[] envelope = service.envelope(self, whom, content);
@@ -71,7 +75,10 @@ public final class Connections implements AutoCloseable {
         return answer;
     }
 
-    /** By itself, gRPC waits up to two minutes between attempts, and for much longer on a connection whose other end is gone. Reports are asked for all the time. */
+    /**
+     * Resets a failed channel. Otherwise gRPC backs off for up to two minutes, and much longer if the other end has
+     * vanished. Only reports trigger this, since they are polled continuously.
+     */
     private static void reconnect(ManagedChannel channel, Status.Code why) {
         if (why == Status.Code.UNAVAILABLE || why == Status.Code.DEADLINE_EXCEEDED) {
             channel.enterIdle();

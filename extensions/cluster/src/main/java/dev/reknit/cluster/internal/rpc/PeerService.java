@@ -18,8 +18,8 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 
 /**
- * Takes what other members send. It answers {@link Request}s, and keeps from Ratis what is meant for a member that had this address with another folder: Ratis would
- * acknowledge and vote in its name.
+ * Receives the messages of other members. It answers {@link Request}s, and rejects Raft messages for an earlier member
+ * at this address: Ratis would acknowledge and vote in its name.
  */
 public final class PeerService {
     private final String store;
@@ -29,7 +29,7 @@ public final class PeerService {
         this.store = store;
     }
 
-    /** Says who answers a request, which may take its time, or throw {@link RequestException}. */
+    /** Registers the handler of a request. It may block, or throw {@link RequestException}. */
     public void on(Request request, Wire.Reader<byte[]> answer) {
         onLater(request, from -> CompletableFuture.completedFuture(answer.read(from)));
     }
@@ -38,7 +38,7 @@ public final class PeerService {
         answers.put(request, answer);
     }
 
-    /** A request as it is sent. */
+    /** Encodes a request with its store, sender and receiver. */
     byte[] envelope(Peer sender, Peer receiver, Wire.Writer content) {
         return Wire.bytes(to -> {
             to.writeUTF(store);
@@ -48,7 +48,7 @@ public final class PeerService {
         });
     }
 
-    /** Answers what is in an {@link #envelope}. */
+    /** Passes the content of an {@link #envelope} to its handler, if it is addressed to this member. */
     CompletableFuture<byte[]> answer(Peer self, Request request, byte[] envelope) {
         try {
             return Wire.read(envelope, from -> {
@@ -66,7 +66,7 @@ public final class PeerService {
         }
     }
 
-    /** Has the server of a member ask this. */
+    /** Adds this service to the gRPC server of a member. */
     public NettyServerBuilder serve(Peer self, NettyServerBuilder server) {
         ServerServiceDefinition.Builder methods = ServerServiceDefinition.builder(Request.SERVICE);
         for (Request each : Request.values()) {

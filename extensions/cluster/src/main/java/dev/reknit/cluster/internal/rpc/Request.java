@@ -7,21 +7,24 @@ import java.io.UncheckedIOException;
 import org.apache.ratis.thirdparty.io.grpc.KnownLength;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 
-/** What members ask each other beside Raft. Each is a method of a service of gRPC, on the port of Ratis, from bytes to bytes. */
+/**
+ * The requests between members that are not part of Raft. Each is a gRPC method from bytes to bytes on the port of
+ * Ratis. The names of the constants are transmitted, and must not change.
+ */
 public enum Request {
-    /** How a member stands: a {@code Report}. */
+    /** Returns the member's {@code Report}. */
     REPORT,
-    /** How far its log goes: a {@code LogEnd}. */
+    /** Returns its {@code LogEnd}. */
     END,
-    /** The leader is to append a {@code Command}: an {@code Answer}. */
+    /** Asks the leader to append a {@code Command}, and returns an {@code Answer}. */
     APPEND,
-    /** The leader is to admit a member. */
+    /** Asks the leader to admit a voting member. */
     ADMIT,
     /** Asks the leader to admit a non-voting member. */
     LISTEN,
-    /** The leader is to take one out. */
+    /** Asks the leader to remove a voting member. */
     REMOVE,
-    /** The leader is to let another one lead. */
+    /** Asks the leader to transfer its leadership. */
     LEAD,
     /** The hashes of its objects at an entry. */
     HASHES,
@@ -33,11 +36,11 @@ public enum Request {
     CLOCK,
     /** The fingerprint of its {@code FormerStore}. */
     FORMER,
-    /** It is to finish the last {@code Erasure}. */
+    /** Asks it to finish the last erasure. */
     ERASE,
-    /** It is to copy the states that it cannot compute, because the sender is about to stop. */
+    /** Asks it to copy the states that it cannot compute, because the sender is about to stop. */
     COPY,
-    /** Refused unless it has the call of an entry, and has not made it. */
+    /** Succeeds only if it has the call of an entry, and has not applied it. */
     UNMADE;
 
     static final String SERVICE = "reknit.Member";

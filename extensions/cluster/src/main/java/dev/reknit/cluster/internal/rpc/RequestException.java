@@ -6,7 +6,7 @@ import java.net.UnknownHostException;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/** A member has not done what it was asked, or has not said so. */
+/** A request to a member has failed, or its outcome is unknown. */
 public final class RequestException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -17,17 +17,17 @@ public final class RequestException extends RuntimeException {
         this.code = code;
     }
 
-    /** Nothing was done, and asking again does not help. */
+    /** The request had no effect, and a retry does not help. */
     public static RequestException refused(String why) {
         return new RequestException(Status.Code.FAILED_PRECONDITION, why, null);
     }
 
-    /** Nothing was done; later, or with another member, it may be. */
+    /** The request had no effect, but may succeed later or with another member. */
     public static RequestException notNow(String why) {
         return new RequestException(Status.Code.ABORTED, why, null);
     }
 
-    /** What a failure amounts to. Unless it is certain that nothing was done, it may have been. */
+    /** Classifies a failure. The request may have had an effect, unless the failure rules that out. */
     public static RequestException of(Throwable failure) {
         Throwable root = rootOf(failure);
         for (Throwable each = failure; each != null; each = each.getCause()) {
@@ -62,7 +62,7 @@ public final class RequestException extends RuntimeException {
         return !isFinal() && code != Status.Code.ABORTED;
     }
 
-    /** Whether there was a connection, which has ended. */
+    /** Returns whether an established connection was closed. */
     public boolean isCutOff() {
         return code == Status.Code.UNAVAILABLE;
     }

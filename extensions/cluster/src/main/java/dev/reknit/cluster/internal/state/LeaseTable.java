@@ -11,13 +11,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has which lease, as the log says. No clocks are compared: a member takes a lease for run out when it has itself seen no renewal for its length. It has seen the last one after
- * the holder asked for it, from when the holder counts. Changed by the thread that applies entries, read by any.
+ * The holders of leases, according to the log. No clocks are compared: a member considers a lease expired when it has
+ * itself seen no renewal for the lease's length. That is safe because the holder counts from its request, which is
+ * earlier. Changed by the thread that applies entries, read by any.
  */
 public final class LeaseTable {
     private volatile Map<String, Held> held = new ConcurrentHashMap<>();
 
-    /** A token is this and the index of its entry: so it exceeds those of stores that were used before, which begin with the time. */
+    /**
+     * A token is this plus the index of its entry. So it exceeds the tokens of lock stores used earlier, which are
+     * based on the time.
+     */
     private long base;
 
     /**

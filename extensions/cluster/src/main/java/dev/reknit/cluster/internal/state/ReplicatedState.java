@@ -64,7 +64,7 @@ public final class ReplicatedState {
     /** Written until the protocol is upgraded, so that older members can be sent a snapshot. */
     private static final int WITHOUT_PROTOCOL = 3;
 
-    /** Is written until there is a batch, so that members which know none can be sent a snapshot. */
+    /** Written until the log has a batch, so that members without batches can be sent a snapshot. */
     private static final int WITHOUT_BATCHES = 2;
 
     private final Listener listener;
@@ -73,7 +73,7 @@ public final class ReplicatedState {
     private final LeaseTable leases = new LeaseTable();
     private volatile Map<Member, ObjectState> objects = new ConcurrentHashMap<>();
 
-    /** Parts of states that are offered. */
+    /** The chunks of initial states that are not complete yet. */
     private final Map<UUID, TreeMap<Integer, byte[]>> offered = new LinkedHashMap<>();
 
     /** Objects that are still in the former store of a member, with its name. */
@@ -101,7 +101,7 @@ public final class ReplicatedState {
     private volatile boolean standIns = true;
     private volatile Runnable beforeSnapshot = () -> {};
 
-    /** The names of all who are members, or have been. */
+    /** The names of all current and former voting members. */
     private volatile Set<String> admitted = Set.of();
 
     /** The time of the last call, which never goes back. */
@@ -129,9 +129,9 @@ public final class ReplicatedState {
     /** Is notified with the monitor held. */
     public interface Listener {
         /**
-         * A call was made, or never will be.
+         * A call was executed here, or has failed for good.
          *
-         * @param replica that has made it; null if the outcome is a failure that no body threw
+         * @param replica that has executed it; null if the outcome is a failure that no body threw
          * @return whether a caller in this process gets this outcome
          */
         boolean made(Call call, Outcome outcome, @Nullable Replica replica);
@@ -156,11 +156,11 @@ public final class ReplicatedState {
         /** The state of an object cannot be saved, so that its calls are kept. */
         default void unsaved(Member object, RuntimeException why) {}
 
-        /** A call was given up. */
+        /** A call was skipped. */
         default void skipped(Member object, long index) {}
     }
 
-    /** {@code givenUp}: the places of calls that are passed over. */
+    /** {@code givenUp} has the places of the calls that {@code skipEntries} skips. */
     public ReplicatedState(Listener listener, Set<Long> givenUp) {
         this.listener = listener;
         this.givenUp = givenUp;
@@ -171,7 +171,7 @@ public final class ReplicatedState {
     /**
      * Applies an entry.
      *
-     * @param answered whether somebody waits for the answer who may be in another process
+     * @param answered whether this member leads, so that a caller in another process may wait for the answer
      */
     public synchronized Answer apply(long index, Command command, boolean answered) {
         byte[] result = null;
@@ -361,16 +361,16 @@ public final class ReplicatedState {
         uncompared = false;
     }
 
-    /** The log says who the members are. */
+    /** Records the voting members that a log entry lists. */
     public synchronized void admit(Collection<String> names) {
         Set<String> all = new HashSet<>(admitted);
         all.addAll(names);
         admitted = all;
     }
 
-    // ---- how it stands
+    // ---- status
 
-    /** The place that the state is at, given the last entry that it has as a whole: while a call runs, the one before it. */
+    /** Returns the place of the state, given the last entry that it has fully applied. */
     public long place(long index) {
         return index + batched;
     }
@@ -380,7 +380,7 @@ public final class ReplicatedState {
         return place(index) - proposals;
     }
 
-    /** By how much places are ahead of indexes; 0 until there is a batch. */
+    /** Returns how far places are ahead of indexes; 0 until there is a batch. */
     public long batched() {
         return batched;
     }
@@ -436,7 +436,7 @@ public final class ReplicatedState {
         return uncompared;
     }
 
-    /** The last one; null if it was taken before. */
+    /** Returns the latest sample once; null if there is no new one. */
     public synchronized @Nullable Sample takeSample() {
         Sample taken = sample;
         sample = null;
@@ -447,7 +447,7 @@ public final class ReplicatedState {
         return leases;
     }
 
-    /** Null if the log does not have the object. */
+    /** Returns null if the object does not exist. */
     @Nullable
     public ObjectState find(Member object) {
         return objects.get(object);
@@ -477,7 +477,7 @@ public final class ReplicatedState {
         return all;
     }
 
-    /** The member in whose former store an object is; null if there is none. */
+    /** Returns the member whose former store still has an object; null if there is none. */
     @Nullable
     public String reservedFor(Member object) {
         return reserved.get(object);
@@ -517,7 +517,7 @@ public final class ReplicatedState {
         return changed.stream().filter(which).toList();
     }
 
-    /** All objects at one entry. */
+    /** Returns all objects as of the last applied entry. */
     public synchronized Map<Member, Saved> saved() {
         Map<Member, Saved> all = new HashMap<>();
         objects.forEach((object, state) -> all.put(object, state.export()));
@@ -712,9 +712,9 @@ public final class ReplicatedState {
     }
 
     /**
-     * Takes another state in place of this one. The objects of the program get it, too.
+     * Replaces this state by a snapshot, and reloads the application's instances.
      *
-     * @throws UnsupportedOperationException if a later version has written it
+     * @throws UnsupportedOperationException if a later release has written it
      */
     public synchronized void read(DataInput from) throws IOException {
         int version = from.readInt();
@@ -785,7 +785,7 @@ public final class ReplicatedState {
         before.forEach(ObjectState::retire);
     }
 
-    /** Begins before the first entry. */
+    /** Resets it to the state before the first entry. */
     public void clear() throws IOException {
         byte[] empty = Wire.bytes(new ReplicatedState(listener, givenUp)::write);
         read(new DataInputStream(new ByteArrayInputStream(empty)));

@@ -10,17 +10,17 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Which calls were made, so that none is made twice that was sent twice. Of each process it has the numbers of its calls, as ranges: there are gaps only where a call has
- * never arrived. For one thread.
+ * Deduplicates calls that were sent twice. It keeps the numbers of each process's applied calls as ranges, which have
+ * gaps only where a call never arrived. For one thread.
  */
 final class Sessions {
-    /** A process that has made no call while so many others have begun is gone. */
+    /** The process with the oldest call is forgotten when there are more than this. */
     private static final int MAX_PROCESSES = 10_000;
 
-    /** The first and the last number of each range; the process that has called last at the end. */
+    /** By process, the first and the last number of each range; the most recent caller comes last. */
     private final Map<UUID, TreeMap<Long, Long>> made = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** Takes note of a call; false if it was made before. */
+    /** Records a call; returns false if it is a duplicate. */
     boolean add(UUID process, long number) {
         TreeMap<Long, Long> ranges = made.computeIfAbsent(process, any -> new TreeMap<>());
         if (made.size() > MAX_PROCESSES) {

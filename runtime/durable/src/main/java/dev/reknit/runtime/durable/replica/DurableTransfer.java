@@ -13,7 +13,10 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a durable object in a pool the state of another of its class. It keeps its key, and is saved as it is now. */
+/**
+ * Copies the state of a durable object in a pool to another of its class. The target keeps its key, and is checkpointed
+ * afterwards.
+ */
 public final class DurableTransfer implements StateTransfer {
     @Override
     public boolean isFor(Object[] instances) {

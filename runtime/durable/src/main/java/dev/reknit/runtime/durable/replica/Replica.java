@@ -13,8 +13,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the objects behind a front, and the ways in which it gets the state while it is a standby. For whoever has the
- * lock of its place.
+ * One of the instances behind the proxy of a {@code @Redundant} class, and the ways in which it gets the state while it
+ * is a standby. Guarded by the lock of its {@linkplain ReplicaSet place}.
  */
 public final class Replica {
     private static final int MAX_READINGS = 3;
@@ -23,16 +23,16 @@ public final class Replica {
     private final Object self;
     private volatile @Nullable DurableObject place;
 
-    /** Whether it has made all calls since it got the state. For whoever has the lock of the front. */
+    /** Whether it has executed all calls since it got the state. Guarded by the lock of the proxy. */
     private boolean inLine;
 
     /**
-     * Whether all of its state was gone through since it was filled. What calls add to it is watched from the
-     * beginning.
+     * Whether its whole state was traversed since it was filled. Objects that calls add later are watched from the
+     * start.
      */
     private boolean watched;
 
-    /** How far it has got with what the store has; null if its state is not from there. */
+    /** Its progress in reading the store; null if its state did not come from there. */
     private @Nullable Recovery recovery;
 
     public Replica(int number, Object self) {
@@ -60,7 +60,7 @@ public final class Replica {
         return inLine;
     }
 
-    /** Its state is of no use any more. */
+    /** Marks its state as outdated. */
     void fallBehind() {
         inLine = false;
         InstanceLock lock = place().lock();
@@ -72,13 +72,13 @@ public final class Replica {
         }
     }
 
-    /** Has the state that it was constructed with, as the primary does. */
+    /** Notes that it has its initial state, like the primary. */
     void beginInLine() {
         apart(this::watch);
     }
 
     /**
-     * Gets the state of another replica.
+     * Loads the state of another replica.
      *
      * @return as {@link StateImage#fill}
      */
@@ -95,9 +95,9 @@ public final class Replica {
     }
 
     /**
-     * Gets the newest checkpoint of the store, without the calls after it.
+     * Loads the newest checkpoint of the store, without the calls after it.
      *
-     * @param birth the state that the log begins with
+     * @param birth the initial state, on which the journal builds
      */
     Recovery loadCheckpoint(StateImage birth) {
         fill(birth);
@@ -108,7 +108,7 @@ public final class Replica {
     }
 
     /**
-     * Gets all that the store has: only calls, if its checkpoint is the newest.
+     * Catches up with the store. If it has the newest checkpoint already, it only replays calls.
      *
      * @return how many calls were replayed
      */
@@ -123,7 +123,7 @@ public final class Replica {
         return replayed[0];
     }
 
-    /** A checkpoint that is being written may end meanwhile, and have the files deleted that are read here. */
+    /** Retries, because a checkpoint that completes meanwhile may delete the files being read. */
     private long replay(StateImage birth) {
         for (int reading = 1; ; reading++) {
             try {
@@ -147,7 +147,7 @@ public final class Replica {
         return image.fill(self);
     }
 
-    /** From now on it is known if something changes this replica alone. */
+    /** Starts to detect changes to this replica alone. */
     private void watch() {
         if (!watched) {
             place().unsaved().startTracking(self);
@@ -157,7 +157,7 @@ public final class Replica {
         inLine = true;
     }
 
-    /** Runs a task with the lock of its place, as if this thread were in no call. */
+    /** Runs a task with the lock of its place, and outside of any scope of this thread. */
     void apart(Runnable task) {
         InstanceLock lock = place().lock();
         lock.lock();

@@ -11,17 +11,20 @@ import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Gives standbys the state that one call finds: from the store where that has it, else from the primary. For one thread, with the lock of the front. */
+/**
+ * Gives standbys the state at the start of one call: from the store if it has that state, otherwise from the primary.
+ * For one thread, which holds the lock of the proxy.
+ */
 final class ReplicaAlignment {
     private final ReplicaSet replicas;
     private final DurableObject durable;
     private final UndoLog log;
     private final boolean journaled;
 
-    /** Whether the call is within another, which may take back what it has changed. */
+    /** Whether the call is nested in another, which may roll back its changes. */
     private final boolean enclosed;
 
-    /** How a standby came by the state. */
+    /** Where a standby got the state from. */
     record Source(String name, long replayed) {
         static final Source OWN = new Source("its own calls", 0);
         static final Source PRIMARY = new Source("the primary", 0);
@@ -36,10 +39,10 @@ final class ReplicaAlignment {
     }
 
     /**
-     * Brings hot standbys into line, as far as it is time for that.
+     * Resynchronizes the hot standbys that are behind, if a copy is due.
      *
-     * @param ejectedToo whether also those that are not fit
-     * @return those that can make the call
+     * @param ejectedToo whether to include the ejected ones
+     * @return the standbys that can execute the call
      */
     List<Replica> lineUp(ReplicaPool.Round round, boolean ejectedToo) {
         replicas.findStrays();
@@ -59,7 +62,7 @@ final class ReplicaAlignment {
         return wanted;
     }
 
-    /** Where the voters differ in their states, none of them is trusted. */
+    /** Copies the primary's state. If the voters' states differ, none is trusted, and the store is used. */
     private void align(Replica behind) {
         Environment environment = replicas.environment();
         long began = environment.clock().nanoTime();
@@ -87,7 +90,7 @@ final class ReplicaAlignment {
                 environment.clock().nanoTime() - began));
     }
 
-    /** Makes a standby ready to take the place of the primary, which is not {@linkplain #isEntangled entangled}. */
+    /** Prepares a standby to replace the primary, which must not be {@linkplain #isEntangled entangled}. */
     Source prepare(Replica standby) {
         return replicas.isHot() && standby.isInLine() ? Source.OWN : restore(standby);
     }
@@ -103,14 +106,17 @@ final class ReplicaAlignment {
         return Source.PRIMARY;
     }
 
-    /** Writes to the log what only the primary has, as a journaled call has done when it began. */
+    /** Writes the primary's unsaved changes to the journal. A journaled call has already done so at its start. */
     private void save() {
         if (!journaled && !enclosed && durable.store().store().failure() == null) {
             durable.calls().beforeCall(log, log.mark());
         }
     }
 
-    /** Whether a call around this one, or another, has changed the primary and may take that back, which it could not do in a successor. */
+    /**
+     * Returns whether an enclosing or concurrent call has changed the primary and may still roll that back, which it
+     * could not do in a successor.
+     */
     boolean isEntangled() {
         return !durable.context().isSettled()
                 || (log.unit() != null && log.unit() == replicas.changedBy())

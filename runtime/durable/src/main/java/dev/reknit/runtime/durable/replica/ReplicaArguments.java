@@ -15,7 +15,7 @@ final class ReplicaArguments {
     private final byte @Nullable [] encoded;
     private boolean hasParts;
 
-    /** Takes them as they are now. */
+    /** Captures their current values. */
     ReplicaArguments(ReplicaSet replicas, @Nullable Object[] given) {
         this.replicas = replicas;
         this.given = given;
@@ -30,7 +30,7 @@ final class ReplicaArguments {
         }
     }
 
-    /** Records, and what the platform has that never changes, are told by their contents. */
+    /** Records and immutable JDK objects are identified by their contents, so they do not count. */
     private boolean isPart(Object object) {
         boolean is = replicas.durable().unsaved().watchList().mayBePart(object)
                 && (object instanceof Saveable || StateImage.canChange(object));
@@ -52,7 +52,7 @@ final class ReplicaArguments {
         return hasParts;
     }
 
-    /** Copies of those that can be copied and have no parts. */
+    /** Returns copies of the arguments. They must be copyable, and must not lead to the state. */
     @Nullable
     Object[] copy() {
         return encoded == null
@@ -60,7 +60,10 @@ final class ReplicaArguments {
                 : (Object[]) Objects.requireNonNull(replicas.copier().decode(encoded));
     }
 
-    /** Gives a standby the state of the primary; the arguments with which it can take its place. */
+    /**
+     * Copies the primary's state to a standby. Returns the arguments, with references to the state redirected to that
+     * copy.
+     */
     @Nullable
     Object[] moveTo(Replica standby) {
         @Nullable Object[] parts = new Object[given.length];

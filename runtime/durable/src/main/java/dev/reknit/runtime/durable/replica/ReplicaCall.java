@@ -27,9 +27,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a front, within its scope and with its lock. Whatever is kept was done by the replica that has the place of the primary,
- * in the caller's undo log; so journal, checkpoints and calls around this one see an ordinary call. Standbys follow in logs of their
- * own. If they outvote the primary, all take the call back, and it is made again with another primary. For one thread.
+ * One call of the proxy, within its scope and under its lock. Only the changes of the current primary are committed,
+ * through the caller's undo log; so the journal, checkpoints and enclosing calls see an ordinary call. Standbys repeat
+ * the call with their own undo logs. If they outvote the primary, all roll the call back, and it is retried with
+ * another primary. For one thread.
  */
 final class ReplicaCall {
     private static final Undo REPEATED = new RepeatedUndo();
@@ -44,7 +45,7 @@ final class ReplicaCall {
     private @Nullable Object[] arguments;
     private Round round;
 
-    /** Whether the primary has called the front. */
+    /** Whether the primary has called the proxy. */
     private boolean reentered;
 
     ReplicaCall(ReplicaSet replicas, ReplicaMethod method, @Nullable Object[] arguments, UndoLog log) {
@@ -68,7 +69,7 @@ final class ReplicaCall {
                                 : replicas.copier().areAlike(one, other));
     }
 
-    /** Makes the call. */
+    /** Executes the call. */
     @Nullable
     Object run() throws Throwable {
         Attempt answer = replicas.isHot() ? onAll() : failOver(lead());
@@ -81,7 +82,7 @@ final class ReplicaCall {
         return answer.result;
     }
 
-    /** A replica calls the front, as by a listener. */
+    /** Notes that a replica calls the proxy, for instance through a listener. Only the primary may. */
     void reentered() {
         if (!durable.unsaved().drift().leads()) {
             throw new RefusedCallException("A standby of " + durable + " calls its own primary; let "
@@ -133,7 +134,7 @@ final class ReplicaCall {
         return alone(answer, "calls the proxy, or changes another durable object");
     }
 
-    /** No standby makes the call. */
+    /** Finishes a call that no standby repeats. */
     private Attempt alone(Attempt answer, String why) {
         boolean changed = answer.isKept() && log.mark() != mark;
         if (changed) {
@@ -151,7 +152,10 @@ final class ReplicaCall {
         return answer;
     }
 
-    /** The others have missed the call. If it is taken back after all, those that made it are ahead. */
+    /**
+     * Marks the standbys that have missed the call as behind. If it is rolled back later, those that executed it are
+     * ahead.
+     */
     private void repeatedBy(List<Replica> followers) {
         if (log.mark() == mark && !inputs.isJournaled()) {
             return;
@@ -200,7 +204,7 @@ final class ReplicaCall {
                 failures.put(each, notReady);
             }
         }
-        durable.journal().cut(); // Standbys that have read it up to here can go on from there.
+        durable.journal().cut(); // Standbys that have read it this far can continue from here.
         return commonFailure(failed, failures);
     }
 
@@ -220,7 +224,7 @@ final class ReplicaCall {
         return standbys;
     }
 
-    /** Has a standby make the call in the place of the primary, which it keeps unless it fails, too. */
+    /** Executes the call on a standby as the new primary. It stays the primary unless it fails too. */
     private Attempt takeOver(Replica next, String why, long began) {
         Replica former = replicas.primary();
         InstanceLock lock = next.place().lock();
@@ -256,7 +260,9 @@ final class ReplicaCall {
         replicas.exchange(next);
     }
 
-    /** What the other has written meanwhile may be a checkpoint, on which this one cannot build. */
+    /**
+     * Makes the former primary the primary again. It cannot build on a checkpoint that the other has written meanwhile.
+     */
     private void reinstate(Replica former, long written) {
         Replica tried = replicas.primary();
         replicas.exchange(former);
@@ -284,7 +290,7 @@ final class ReplicaCall {
                         tookNanos));
     }
 
-    /** What most replicas throw is the failure of the call, and of none of them. */
+    /** An exception that most replicas throw is the outcome of the call, and counts against none of them. */
     private Attempt commonFailure(List<Attempt> failed, Map<Replica, Throwable> failures) {
         for (Attempt each : failed) {
             Throwable common = Objects.requireNonNull(each.failure);
@@ -346,7 +352,7 @@ final class ReplicaCall {
         }
     }
 
-    /** Gives the place of a primary that was outvoted to one of the majority. */
+    /** Replaces an outvoted primary by a member of the majority. */
     private void depose(Attempt outvoted, Poll poll, ReplicaArguments copies) {
         if (alignment.isEntangled()) {
             throw new ResultRejectedException(
@@ -371,24 +377,26 @@ final class ReplicaCall {
                 now() - began);
     }
 
-    /** One vote. All attempts stay open until the last has answered, so that they can be taken back. */
+    /** One vote. All attempts stay open until the last has answered, so that they can be rolled back. */
     private final class Poll {
         private final List<Replica> voters;
         private final List<@Nullable Object[]> given = new ArrayList<>();
         private final List<Attempt> attempts = new ArrayList<>();
         private BitSet majority = new BitSet();
 
-        /** What kept the votes from being counted. */
+        /** The failure that prevented counting the votes. */
         private @Nullable Throwable broken;
 
         Poll(ReplicaArguments copies, boolean ejectedToo) {
             voters = alignment.lineUp(round, ejectedToo);
             StateImage image = copies.hasParts() ? replicas.image(replicas.primary(), arguments) : null;
-            // Apart: the copies would count as changes of the primary.
+            // Outside of the scope, where the copies would count as changes of the primary.
             UndoLog.apart(() -> voters.forEach(each -> given.add(image == null ? copies.copy() : each.load(image))));
         }
 
-        /** Asks the standbys, and ends all attempts; the numbers of the majority. */
+        /**
+         * Runs the call on the standbys, and ends all attempts. Returns the numbers of the replicas in the majority.
+         */
         BitSet take(Attempt ofPrimary) throws Throwable {
             askAfter(ofPrimary);
             if (broken != null) {
@@ -462,17 +470,17 @@ final class ReplicaCall {
         return replicas.environment().clock().nanoTime();
     }
 
-    /** The call on one replica. It has run when this is constructed, and its scope is open. */
+    /** The call on one replica. The constructor runs it, and leaves its scope open. */
     private final class Attempt {
         private final Replica replica;
         private final Scope scope;
         private @Nullable Object result;
         private @Nullable Throwable failure;
 
-        /** Whether the failure says that its result was not accepted. */
+        /** Whether it failed because its result was rejected. */
         private boolean rejected;
 
-        /** Whether it did what must not be done once more for each standby. */
+        /** Whether it had effects outside of the replica, which standbys must not repeat. */
         private boolean reachesOut;
 
         Attempt(Replica replica, @Nullable Object[] given) {

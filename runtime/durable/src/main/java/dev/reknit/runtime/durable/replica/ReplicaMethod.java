@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * @param body its code, without policies
  * @param attempts opens the scope of one replica's attempt
- * @param restoring which failures take a call back
- * @param isOfObject whether it is one that collections and debuggers call, which the primary answers alone
- * @param told whether the log has said that standbys cannot make its calls
+ * @param restoring the failures that roll a call back
+ * @param isOfObject whether it is {@code equals}, {@code hashCode} or {@code toString}, which only the primary answers
+ * @param told whether it was reported that standbys cannot repeat its calls
  */
 public record ReplicaMethod(
         GuardedMethod guarded,

@@ -19,8 +19,9 @@ import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which objects are parts of a replica's state, and refuses writes to them that no journaled call makes. Such a write is told after it was made: the writer gets an exception,
- * and the replica is <i>spoiled</i> until its store has loaded it anew. For whoever has the object's lock, but for what is told.
+ * Tracks which objects belong to the state of a replicated object, and rejects writes to them outside of journaled
+ * calls. Such a write is detected after it has happened: the writer gets an exception, and the instance is
+ * <i>spoiled</i> until its store has reloaded it. Guarded by the object's lock, except for {@link #written}.
  */
 final class ReplicaParts implements ObjectTable.Listener {
     private static final RecordSink NOWHERE = (type, bytes, length) -> {};
@@ -30,7 +31,10 @@ final class ReplicaParts implements ObjectTable.Listener {
     private final ObjectTable table = new ObjectTable(this);
     private final EffectFingerprints fingerprints;
 
-    /** What journaled calls have changed since the table was told: new arrays and dates are found from there. */
+    /**
+     * The objects that journaled calls have changed since the table was updated. New arrays and dates are found through
+     * them.
+     */
     private ChangedParts changed = ChangedParts.nothing();
 
     private volatile boolean spoiled;
@@ -80,7 +84,10 @@ final class ReplicaParts implements ObjectTable.Listener {
         return root;
     }
 
-    /** Arguments may become parts. What the call itself creates is watched from its birth. */
+    /**
+     * Starts to watch the arguments, which may become part of the state. Objects that the call creates are watched from
+     * the start.
+     */
     void watch(@Nullable Object[] arguments) {
         for (Object each : arguments) {
             if (!OrderedCalls.isValue(each)) {
@@ -91,12 +98,15 @@ final class ReplicaParts implements ObjectTable.Listener {
         }
     }
 
-    /** A journaled call has ended. */
+    /** Notes the changes of a committed journaled call. */
     void committed(UndoLog log, int from) {
         log.changedSince(from, changed);
     }
 
-    /** Whether a call has changed a part, and not only what it has created or was given. */
+    /**
+     * Returns whether a method that is not journaled has changed the state, rather than only its arguments or new
+     * objects. The change is then rolled back.
+     */
     boolean isChanged(UndoLog log, int from) {
         boolean any = WrittenObjects.since(log, from).stream().anyMatch(this::isPart);
         if (any) {
@@ -127,7 +137,7 @@ final class ReplicaParts implements ObjectTable.Listener {
                 watchAll();
             }
         } catch (StateCaptureException refused) {
-            // The next snapshot says so.
+            // The next snapshot reports it.
         }
         changed = ChangedParts.nothing();
     }
@@ -135,7 +145,7 @@ final class ReplicaParts implements ObjectTable.Listener {
     @Override
     public void written(Object object) {
         Marked marked = (Marked) object;
-        boolean unused = keeper().keep(marked, keeper().number(marked)); // The next write is told, too.
+        boolean unused = keeper().keep(marked, keeper().number(marked)); // Also detects the next write.
         if (InstanceLock.of(self).isHeldByCurrentThread()) {
             return;
         }

@@ -27,21 +27,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas behind one front: which is the primary, and how the others get its state.
+ * The replicas behind one proxy (the <i>front</i>): which is the primary, and how the others get its state.
  *
- * <p><b>Idea.</b> The store knows one durable object. Its {@link DurableObject} is a <i>place</i>, with the lock, the journal and the
- * triggers, which the primary has and the front shares. So policies, the lock and the journal act once for each call, on the front, and
- * only the body is passed on, by a {@link ReplicaCall}: nothing is written before the replicas have decided. Each standby has a
- * place that never writes. At a failover two replicas change places, and the journal goes on.
+ * <p><b>Idea.</b> The store knows one durable object. Its {@link DurableObject} is a <i>place</i> with the lock, the
+ * journal and the checkpoint triggers, which the primary occupies and the proxy shares. So policies, lock and journal
+ * act once for each call, on the proxy, and a {@link ReplicaCall} delegates only the body: nothing is written before
+ * the replicas have decided. Each standby has a place that never writes. At a failover two replicas swap places, and
+ * the journal continues.
  *
- * <p>Hot standbys are replicated state machines [1]; warm and cold ones are backups that recovery brings up to date [2]. A hot one falls
- * behind when it fails, or when the primary is changed in a way that cannot be repeated. It then gets a copy of the state: for a vote at
- * once, otherwise after so many calls that copies cost each a constant time.
+ * <p>Hot standbys are replicated state machines [1]; warm and cold ones are backups that recovery brings up to date
+ * [2]. A hot one falls behind when it fails, or when the primary changes in a way that cannot be repeated. It then gets
+ * a copy of the state: at once for a vote, otherwise after enough calls that the amortized cost of copying is constant.
  *
- * <p>For whoever has the lock of the front, but for {@link #call} and {@link #ship}.
+ * <p>Guarded by the lock of the proxy, except for {@link #call} and {@link #ship}.
  *
  * <ol>
- *   <li>Schneider, <cite>Implementing fault-tolerant services using the state machine approach</cite>, ACM Computing Surveys 22(4), 1990.
+ *   <li>Schneider, <cite>Implementing fault-tolerant services using the state machine approach</cite>, ACM Computing
+ *       Surveys 22(4), 1990.
  *   <li>Budhiraja, Marzullo, Schneider, Toueg, <cite>The primary-backup approach</cite>, in Distributed Systems, 1993.
  * </ol>
  */
@@ -59,18 +61,18 @@ public final class ReplicaSet implements ObjectExtension {
     private final InstanceLock lock;
     private volatile Replica primary;
 
-    /** The state that the constructor made; null, as the copier is, until the replicas have their places. */
+    /** The state that the constructor left. Null, like the copier, until the replicas have their places. */
     private @Nullable StateImage birth;
 
     private @Nullable ValueCopier copier;
 
-    /** The call that goes on. */
+    /** The running call. */
     private @Nullable ReplicaCall running;
 
     /** The last atomic unit that has changed the primary. */
     private @Nullable HeldLocks changedBy;
 
-    /** What calls have yet to make up for the last copy. */
+    /** The part of the last copy's cost that later calls have not amortized yet. */
     private long owedBytes;
 
     public ReplicaSet(Object front, List<Replica> all, Redundant said, ReplicaPool pool) {
@@ -84,9 +86,9 @@ public final class ReplicaSet implements ObjectExtension {
     }
 
     /**
-     * Gives the replicas their places, and all the state that the first was constructed with.
+     * Gives the replicas their places, and copies the initial state of the first to the others.
      *
-     * @throws IllegalStateException if they share a part of it
+     * @throws IllegalStateException if they share a mutable object
      */
     public void begin(DurableObject durable) {
         ((Tracked) front).reknit$lock(lock);
@@ -134,9 +136,9 @@ public final class ReplicaSet implements ObjectExtension {
     }
 
     /**
-     * The primary is ready.
+     * Prepares the standbys once the primary is recovered.
      *
-     * @param comesBack whether it has got a saved state
+     * @param comesBack whether it has loaded a saved state
      */
     @Override
     public void recovered(boolean comesBack) {
@@ -159,7 +161,10 @@ public final class ReplicaSet implements ObjectExtension {
         ship();
     }
 
-    /** Has warm standbys load the newest checkpoint, while calls go on. Called by the thread that has written it. */
+    /**
+     * Loads the newest checkpoint into the warm standbys, while calls continue. Called by the thread that has written
+     * it.
+     */
     public void ship() {
         for (int i = 0; standby == Standby.WARM && i < all.size(); i++) {
             Replica replica = all.get(i);
@@ -193,7 +198,7 @@ public final class ReplicaSet implements ObjectExtension {
 
     // ---- calls
 
-    /** Makes a call of the front. Methods that only read, and private ones, come without its lock. */
+    /** Executes a call of the proxy. Read-only and private methods arrive without its lock. */
     public @Nullable Object call(ReplicaMethod method, @Nullable Object[] arguments) throws Throwable {
         if (method.isOfObject()) {
             return invoke(primary, method, arguments);
@@ -233,7 +238,10 @@ public final class ReplicaSet implements ObjectExtension {
         }
     }
 
-    /** Runs the body on one replica, which stands for the front among arguments, as the front does for it as a result. */
+    /**
+     * Runs the body on one replica. The replica replaces the proxy among the arguments, and the proxy replaces it as a
+     * result.
+     */
     @Nullable
     Object invoke(Replica replica, ReplicaMethod method, @Nullable Object[] arguments) throws Throwable {
         @Nullable Object[] own = arguments.clone();
@@ -244,7 +252,7 @@ public final class ReplicaSet implements ObjectExtension {
         return result == replica.self() ? front : result;
     }
 
-    /** Has the primary and a standby change places. This thread has the locks of both. */
+    /** Swaps the places of the primary and a standby. The caller holds the locks of both. */
     void exchange(Replica next) {
         DurableObject first = primary.place();
         first.exchange(next.place());
@@ -274,7 +282,10 @@ public final class ReplicaSet implements ObjectExtension {
         }
     }
 
-    /** Whether a copy of the state, or a replay of the journal, takes longer than a call should for a mere chance. */
+    /**
+     * Returns whether copying the state or replaying the journal is too expensive for an attempt that will probably
+     * fail.
+     */
     boolean isLarge() {
         return durable().unsaved().table().last()
                         + durable().journal().calls()
@@ -321,7 +332,7 @@ public final class ReplicaSet implements ObjectExtension {
         return primary;
     }
 
-    /** The others, beginning with the one after the primary. */
+    /** Returns the standbys, starting with the one after the primary. */
     public List<Replica> standbys() {
         List<Replica> others = new ArrayList<>(all.size());
         for (int i = 1; i < all.size(); i++) {

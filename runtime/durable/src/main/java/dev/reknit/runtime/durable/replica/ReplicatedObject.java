@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * ReplicatedStore}, which executes them here in log order. Any other change is rolled back.
  */
 public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Replica {
-    /** Who reads an object for these wants no answer from other machines. */
+    /** These methods read the local copy without asking other members. */
     private static final Set<String> LOCAL = Set.of("toString()", "hashCode()", "equals(Object)");
 
     private static final String REFUSED = "the object is replicated, and only journaled calls reach other members;"
@@ -62,12 +62,12 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     private final Member member;
     private volatile ReplicaParts parts;
 
-    /** Whether a journaled call is being made. For whoever has the lock. */
+    /** Whether a journaled call is running. Guarded by the object's lock. */
     private boolean making;
 
     private @Nullable CheckpointGate trials;
 
-    /** Why it is not used any more; null if it is. */
+    /** Why it rejects calls; null while it is in use. */
     private volatile @Nullable String released;
 
     /** Whether a container has constructed it, and it is still unused. It may be a proxy for another instance. */
@@ -124,7 +124,9 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         return made;
     }
 
-    /** A method that has neither a scope nor a {@link ReadGate} would read what is old here. */
+    /**
+     * Rejects a class with a method that has neither a scope nor a {@link ReadGate}, since it would read stale state.
+     */
     private static void guardReads(Class<?> type) {
         for (Class<?> each = type; Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
             ReadGate.switchOn(each);
@@ -137,14 +139,14 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         }
     }
 
-    /** That of an object; null if it is not replicated. */
+    /** Returns the runtime's side of an object; null if it is not replicated. */
     public static @Nullable ReplicatedObject of(Object object) {
         return InstanceLock.of(object).listener() instanceof ReplicatedObject replicated && replicated.self == object
                 ? replicated
                 : null;
     }
 
-    /** References to durable objects: to this one they are the object itself. */
+    /** Resolves saved references to durable objects. Only a reference to this object itself is allowed. */
     private final class Owners implements StateOwners {
         @Override
         public Object find(Class<?> type, @Nullable String key) {
@@ -193,7 +195,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         return released != null;
     }
 
-    /** Gives up its identity. */
+    /** Detaches the instance from its store, so that another can be constructed. */
     public void release() {
         lock.refuse(REFUSED); // Waits for readers, and detects a deadlock with one.
         store.leave(this);
@@ -214,7 +216,9 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         }
     }
 
-    /** A call on the other object may have to be made first, and cannot as long as this thread keeps its lock. */
+    /**
+     * Rejects a nested call: the log may first need to apply a call to the other object, whose lock this thread holds.
+     */
     private void refuseWithinAnother(String method) {
         UndoLog log = UndoLog.current();
         if (log != null && log.isWithin(ReplicatedObject.class)) {
@@ -288,7 +292,10 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     @Override
     public void takenBack() {}
 
-    /** What other calls create, such as a copy for their caller, is no part of the state. */
+    /**
+     * Returns null outside of journaled calls: objects that a read creates, such as a copy for its caller, are not
+     * state.
+     */
     @Override
     public @Nullable Keeper keeper() {
         return making ? parts.keeper() : null;
@@ -495,11 +502,11 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         return calls.decode(result);
     }
 
-    /** Does something with the object's lock, as if this thread were in no call, and in the object's environment. */
+    /** Runs a task with the object's lock and environment, and outside of any scope of this thread. */
     private <T> T locked(Supplier<T> task) {
         @Nullable Object[] result = new Object[1];
         lock.lock();
-        // Binding one takes the short cuts from all guarded methods of the program.
+        // Binding an environment disables the fast path of all guarded methods, so it is avoided if possible.
         try (Environment.Binding ignored = Environment.current() == environment ? null : environment.bind()) {
             if (UndoLog.isOutside()) {
                 result[0] = task.get();
