@@ -95,7 +95,7 @@ final class ClusterStore implements ReplicatedStore {
     /**
      * At exit, the member gives up its leadership but keeps running, since other shutdown hooks may call its objects.
      */
-    private volatile @Nullable ExitHook atEnd;
+    private volatile @Nullable ExitHook exitHook;
 
     private boolean memberListChecked;
 
@@ -173,14 +173,14 @@ final class ClusterStore implements ReplicatedStore {
 
     private ClusterStore start() throws IOException {
         try {
-            RatisCheck.run().forEach(monitor::troubled);
+            RatisCheck.run().forEach(monitor::reportProblem);
             node.start();
         } catch (IOException | RuntimeException failure) {
             connections.close();
             close();
             throw failure;
         }
-        settings.warnings().forEach(monitor::troubled);
+        settings.warnings().forEach(monitor::reportProblem);
         monitor.watch(state, health::isHealthy, health::isReady);
         environment.states().replaceNamed(settings.name(), Cluster.class, cluster);
         environment.shown(Cluster.class);
@@ -190,17 +190,17 @@ final class ClusterStore implements ReplicatedStore {
         }
         tasks.startRoutine("addresses", new Addresses(settings, node, connections)::refresh);
         tasks.startRoutine("listeners", membership::evictListeners);
-        tasks.start("members", this::lookAtMembers);
-        tasks.start("objects", this::lookAtObjects);
+        tasks.start("members", this::maintainMembers);
+        tasks.start("objects", this::maintainObjects);
         tasks.startRoutine("outcomes", () -> {
             if (node.leader() != null) {
                 outcomes.maintain();
             }
         });
-        tasks.start("snapshots", this::lookAtFiles);
+        tasks.start("snapshots", this::maintainFiles);
         tasks.start("clock", clock::exchange);
         if (environment == Environment.system()) {
-            atEnd = ExitHook.add("reknit-cluster-end", this::end);
+            exitHook = ExitHook.add("reknit-cluster-end", this::end);
         }
         return this;
     }
@@ -213,14 +213,14 @@ final class ClusterStore implements ReplicatedStore {
                 monitor.inform(ClusterCode.CLUSTER_CREDENTIALS_RELOADED);
             }
         } catch (IllegalArgumentException invalid) {
-            monitor.troubled(ClusterCode.CLUSTER_CREDENTIALS_INVALID.with(invalid.getMessage()));
+            monitor.reportProblem(ClusterCode.CLUSTER_CREDENTIALS_INVALID.with(invalid.getMessage()));
         }
         tls.expiring(Instant.now())
-                .ifPresent(each -> monitor.troubled(ClusterCode.CLUSTER_CERTIFICATE_EXPIRING.with(
+                .ifPresent(each -> monitor.reportProblem(ClusterCode.CLUSTER_CERTIFICATE_EXPIRING.with(
                         each.getSubjectX500Principal(), each.getNotAfter().toInstant())));
     }
 
-    private boolean lookAtMembers() throws IOException {
+    private boolean maintainMembers() throws IOException {
         List<Report> all = reports.all();
         // After lost packets, TCP and gRPC back off for up to two minutes, and Ratis sets no keepalive.
         all.stream()
@@ -229,10 +229,10 @@ final class ClusterStore implements ReplicatedStore {
         boolean quorum = node.leader() != null
                 && all.stream().filter(Report::votes).count() > node.peers().size() / 2;
         if (!connections.isClosed()) {
-            monitor.saw(all, quorum);
+            monitor.recordPoll(all, quorum);
             health.update(all, membership::resign);
             checkMemberList();
-            admission.goOn(all);
+            admission.step(all);
             protocol.negotiate(node.leads() && state.protocol() < Protocol.NEWEST ? reports.withListeners(all) : all);
         }
         return health.isReady();
@@ -255,10 +255,10 @@ final class ClusterStore implements ReplicatedStore {
                                 each -> each.address().equals(settings.members().get(each.name())));
     }
 
-    private boolean lookAtObjects() {
+    private boolean maintainObjects() {
         state.forgetCollected();
         if (node.leader() != null && state.isFormed(settings)) {
-            comparison.goOn();
+            comparison.step();
             objects.importRecovered();
             if (former.needsReconciling()) {
                 reads.awaitNewest("The import");
@@ -268,7 +268,7 @@ final class ClusterStore implements ReplicatedStore {
         return true;
     }
 
-    private boolean lookAtFiles() throws IOException {
+    private boolean maintainFiles() throws IOException {
         if (node.leader() != null) {
             snapshots.maintain();
             erasure.resume();
@@ -286,7 +286,7 @@ final class ClusterStore implements ReplicatedStore {
                 node.save();
             }
         } catch (IOException | RequestException failure) {
-            monitor.troubled(ClusterCode.CLUSTER_MAINTENANCE_FAILED.with(failure));
+            monitor.reportProblem(ClusterCode.CLUSTER_MAINTENANCE_FAILED.with(failure));
         }
     }
 
@@ -428,7 +428,7 @@ final class ClusterStore implements ReplicatedStore {
 
     @Override
     public void close() {
-        ExitHook hook = atEnd;
+        ExitHook hook = exitHook;
         if (hook != null) {
             hook.remove();
         }

@@ -35,8 +35,8 @@ public final class ClusterStoreProvider implements StoreProvider {
     @Override
     public Set<String> words() {
         Set<String> words = new HashSet<>(alone.words());
-        words.addAll(ClusterSettings.WORDS);
-        words.addAll(Tls.WORDS);
+        words.addAll(ClusterSettings.PROPERTIES);
+        words.addAll(Tls.PROPERTIES);
         return words;
     }
 

@@ -60,7 +60,7 @@ final class PeriodicTasks implements AutoCloseable {
             return task.run();
         } catch (IOException | RuntimeException | VirtualMachineError failure) {
             if (closed.getCount() > 0) {
-                monitor.troubled(ClusterCode.CLUSTER_MAINTENANCE_FAILED.with(
+                monitor.reportProblem(ClusterCode.CLUSTER_MAINTENANCE_FAILED.with(
                         failure instanceof RequestException no ? no.why() : failure));
             }
             return true;

@@ -36,7 +36,7 @@ final class Batches {
     private final BiFunction<Peer, byte[], CompletableFuture<byte[]>> log;
     private final LongSupplier nanos;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
-    private final List<Entry> underWay = new ArrayList<>();
+    private final List<Entry> inFlight = new ArrayList<>();
 
     private record Waiting(Peer leader, Command command, CompletableFuture<Answer> answer) {}
 
@@ -66,12 +66,12 @@ final class Batches {
         synchronized (this) {
             waiting.add(one);
         }
-        goOn();
+        sendReady();
         return one.answer;
     }
 
     /** Sends the commands that need not wait any longer. */
-    void goOn() {
+    void sendReady() {
         for (Entry next = next(); next != null; next = next()) {
             send(next);
         }
@@ -82,8 +82,8 @@ final class Batches {
             return null;
         }
         long now = nanos.getAsLong();
-        underWay.removeIf(each -> now - each.sinceNanos >= OVERDUE_NANOS);
-        if (underWay.stream().mapToInt(each -> each.calls.size()).sum() >= BUSY) {
+        inFlight.removeIf(each -> now - each.sinceNanos >= OVERDUE_NANOS);
+        if (inFlight.stream().mapToInt(each -> each.calls.size()).sum() >= BUSY) {
             return null;
         }
         Entry next = new Entry(waiting.element().leader, new ArrayList<>(), now);
@@ -92,7 +92,7 @@ final class Batches {
                 && waiting.element().leader.equals(next.leader)) {
             next.calls.add(waiting.remove());
         }
-        underWay.add(next);
+        inFlight.add(next);
         return next;
     }
 
@@ -106,9 +106,9 @@ final class Batches {
                                 failure == null ? own.complete(answers.get(i)) : own.completeExceptionally(failure);
                     }
                     synchronized (this) {
-                        underWay.remove(entry);
+                        inFlight.remove(entry);
                     }
-                    goOn();
+                    sendReady();
                 });
     }
 }

@@ -43,7 +43,7 @@ public final class Calls {
     private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** How often a caller without a leader checks for one. */
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long LEADER_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final ClusterSettings settings;
     private final Node node;
@@ -87,12 +87,12 @@ public final class Calls {
     public void answer(PeerService service, ReplicatedState state) {
         service.onLater(Request.APPEND, from -> {
             if (!state.isFormed(settings)) {
-                throw RequestException.notNow("the first start needs all members");
+                throw RequestException.retryable("the first start needs all members");
             }
             // The leader adds the secrets, since a caller that lags may not know of the upgrade.
             node.checkLeads();
             if (!clock.isReady()) {
-                throw RequestException.notNow("the leader has not compared its clock with the others yet");
+                throw RequestException.retryable("the leader has not compared its clock with the others yet");
             }
             return node.append(Command.read(Wire.readRest(from))
                     .stamped(clock.millis(), state.protocol() >= Protocol.UUID_SECRETS)
@@ -101,8 +101,8 @@ public final class Calls {
         service.on(Request.UNMADE, from -> {
             long index = from.readLong();
             reads.awaitNewest("skip");
-            if (index < 1 || state.changed(each -> each.hasUnmade(index)).isEmpty()) {
-                throw RequestException.refused(
+            if (index < 1 || state.changed(each -> each.hasUnapplied(index)).isEmpty()) {
+                throw RequestException.rejected(
                         "it is not stopped by that entry. If it has applied the call, deploy its version on the others");
             }
             return Wire.NOTHING;
@@ -163,12 +163,12 @@ public final class Calls {
         long[] tokens = fenced ? Lease.tokens() : Command.Call.NO_TOKENS;
         Command command =
                 new Command.Call(tokens, pending.process(), sent.number(), clock.millis(), replica.member(), call);
-        Answer told = send(command, here, method, sent.isSent());
-        if (told != null && !here.isDone()) {
-            reads.wrote(told.index());
-            if (told.result().length > 0) {
-                here.complete(PendingCalls.Made.encoded(told.result()));
-            } else if (reads.has(told.index()) && !here.isDone()) {
+        Answer answer = send(command, here, method, sent.isSent());
+        if (answer != null && !here.isDone()) {
+            reads.wrote(answer.index());
+            if (answer.result().length > 0) {
+                here.complete(PendingCalls.Made.encoded(answer.result()));
+            } else if (reads.has(answer.index()) && !here.isDone()) {
                 outcomes.awaitOutcome(replica.member(), here, method);
             }
             if (!here.isDone()) {
@@ -216,9 +216,9 @@ public final class Calls {
         for (Peer each : node.peers()) {
             try {
                 var unused = Futures.join(
-                        connections.ask(each, Request.UNMADE, to -> to.writeLong(index), settings.patience()));
+                        connections.ask(each, Request.UNMADE, to -> to.writeLong(index), settings.timeout()));
             } catch (RequestException no) {
-                throw RequestException.refused("each member must confirm that it has not applied the call of entry "
+                throw RequestException.rejected("each member must confirm that it has not applied the call of entry "
                         + index + ", and " + each.name() + " does not: " + no.why());
             }
         }
@@ -240,12 +240,12 @@ public final class Calls {
                             + " bytes; allowed: up to 4 MB less 1 kB. Pass them in several calls",
                     null);
         }
-        long deadline = System.nanoTime() + settings.patience().toNanos();
-        boolean maybeMade = wasSent;
+        long deadline = System.nanoTime() + settings.timeout().toNanos();
+        boolean mayBeApplied = wasSent;
         RequestException last = null;
         while (!here.isDone()) {
-            if (!reads.goesOn(deadline)) {
-                throw maybeMade ? unknown(method, last) : noLeader(method, last);
+            if (!reads.mayWait(deadline)) {
+                throw mayBeApplied ? unknown(method, last) : noLeader(method, last);
             }
             Peer leader = node.leader();
             try {
@@ -254,9 +254,9 @@ public final class Calls {
                 }
             } catch (RequestException no) {
                 last = no;
-                maybeMade |= no.mayBeDone();
+                mayBeApplied |= no.mayHaveSucceeded();
             }
-            Futures.await(here, LOOK_NANOS);
+            Futures.await(here, LEADER_POLL_NANOS);
         }
         return null;
     }
@@ -278,10 +278,10 @@ public final class Calls {
         CompletableFuture<?> either = CompletableFuture.anyOf(sent, here);
         Futures.await(either, ANSWER_NANOS);
         while (!either.isDone()) {
-            if (!reads.goesOn(deadline) || !leader.equals(node.leader())) {
+            if (!reads.mayWait(deadline) || !leader.equals(node.leader())) {
                 throw RequestException.of(new TimeoutException("member " + leader + " has not answered"));
             }
-            batches.goOn();
+            batches.sendReady();
             Futures.await(either, ANSWER_NANOS);
         }
         return here.isDone() ? null : Futures.join(sent);
@@ -296,7 +296,7 @@ public final class Calls {
                 method + " was sent, but no majority has confirmed it "
                         + (Thread.currentThread().isInterrupted()
                                 ? "before the thread was interrupted"
-                                : "in " + settings.patience().toMillis() + " ms")
+                                : "in " + settings.timeout().toMillis() + " ms")
                         + ". It may have been applied, or be applied later: read the object before you call again. "
                         + monitor.advice(),
                 why);

@@ -72,7 +72,7 @@ public final class ClockExchange {
         long skew = wall.getAsLong() - clock.millis();
         skewedRounds = Math.abs(skew) > ClusterClock.TOLERANCE_MILLIS ? skewedRounds + 1 : 0;
         if (skewedRounds == ROUNDS_UNTIL_REPORT) {
-            monitor.troubled(ClusterCode.CLUSTER_CLOCK_SKEWED.with(skew));
+            monitor.reportProblem(ClusterCode.CLUSTER_CLOCK_SKEWED.with(skew));
         }
         List<Peer> peers = node.peers();
         if (!peers.isEmpty()) {

@@ -49,7 +49,7 @@ public final class ClusterLeaseStore implements LeaseStore {
             return new LeaseStore.Answer(0, hold.taken().holder());
         }
         UUID request = UUID.randomUUID();
-        if (held == null || held.hasRunOut(System.nanoTime())) {
+        if (held == null || held.hasExpired(System.nanoTime())) {
             long over = held == null ? 0 : held.renewed();
             held = after(name, new Command.Take(name, request, holder, length.toNanos(), over, calls.millis(), above));
         }

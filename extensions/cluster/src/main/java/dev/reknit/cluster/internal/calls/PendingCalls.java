@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The calls of this process that wait for their outcome. Thread-safe. */
 public final class PendingCalls implements ReplicatedState.Listener {
-    private static final int LOOK_EVERY = 1_000;
+    private static final int CLEANUP_EVERY = 1_000;
     private static final long FORGOTTEN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final Monitor monitor;
@@ -121,7 +121,7 @@ public final class PendingCalls implements ReplicatedState.Listener {
     Pending begin() {
         Pending begun = new Pending(numbers.incrementAndGet(), new CompletableFuture<>(), System.nanoTime(), false);
         waiting.put(begun.number, begun);
-        if (begun.number % LOOK_EVERY == 0) {
+        if (begun.number % CLEANUP_EVERY == 0) {
             waiting.values().removeIf(each -> begun.since - each.since > FORGOTTEN_NANOS);
         }
         return begun;
@@ -169,7 +169,7 @@ public final class PendingCalls implements ReplicatedState.Listener {
 
     @Override
     public void overruled(Member object) {
-        monitor.troubled(ClusterCode.CLUSTER_OUTCOME_DIFFERS.with(object.name()));
+        monitor.reportProblem(ClusterCode.CLUSTER_OUTCOME_DIFFERS.with(object.name()));
     }
 
     @Override
@@ -179,7 +179,7 @@ public final class PendingCalls implements ReplicatedState.Listener {
 
     @Override
     public void unsaved(Member object, RuntimeException why) {
-        monitor.troubled(ClusterCode.CLUSTER_OBJECT_NOT_SAVED.with(Messages.text(object), why));
+        monitor.reportProblem(ClusterCode.CLUSTER_OBJECT_NOT_SAVED.with(Messages.text(object), why));
     }
 
     @Override

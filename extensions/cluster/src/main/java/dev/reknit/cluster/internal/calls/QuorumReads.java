@@ -71,14 +71,14 @@ final class QuorumReads {
     private void ask(CompletableFuture<TermIndex> answer) {
         RaftServer.Division member = node.member();
         if (member == null || member.getRaftConf().getAllPeers().isEmpty()) {
-            answer.completeExceptionally(RequestException.notNow("this member is not admitted"));
+            answer.completeExceptionally(RequestException.retryable("this member is not admitted"));
         } else {
             new Poll(answer, member.getRaftConf()).ask();
         }
-        var unused = answer.whenComplete((end, failure) -> goOn());
+        var unused = answer.whenComplete((end, failure) -> startNext());
     }
 
-    private void goOn() {
+    private void startNext() {
         CompletableFuture<TermIndex> waiting;
         synchronized (this) {
             waiting = next;
@@ -122,7 +122,7 @@ final class QuorumReads {
             if (isMajority(ends::containsKey)) {
                 answer.complete(Collections.max(ends.values()));
             } else if (outdated || !isMajority(each -> !failed.contains(each))) {
-                answer.completeExceptionally(RequestException.notNow("no majority responded"));
+                answer.completeExceptionally(RequestException.retryable("no majority responded"));
             }
         }
 

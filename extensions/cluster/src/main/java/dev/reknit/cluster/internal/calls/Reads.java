@@ -30,7 +30,7 @@ public final class Reads {
     private final AtomicLong seen = new AtomicLong();
 
     /** Until this time, reads may use the local state without a poll; see {@code maxReadAge}. */
-    private volatile long youngNanos = System.nanoTime();
+    private volatile long freshUntilNanos = System.nanoTime();
 
     private volatile boolean caughtUp;
 
@@ -61,7 +61,7 @@ public final class Reads {
 
     /** Waits for the calls of this process, and for those of others that are older than {@code maxReadAge}. */
     public void awaitRecent(String method) {
-        if (youngNanos - System.nanoTime() > 0) {
+        if (freshUntilNanos - System.nanoTime() > 0) {
             await(seen.get(), method);
         } else {
             awaitNewest(method);
@@ -76,18 +76,18 @@ public final class Reads {
      */
     public void awaitNewest(String method) {
         long began = System.nanoTime();
-        long deadline = began + settings.patience().toNanos();
+        long deadline = began + settings.timeout().toNanos();
         TermIndex end = end(deadline);
         if (end == null || !await(() -> node.machine().applied().compareTo(end) >= 0, deadline)) {
             throw noMajority(method);
         }
         wrote(node.machine().applied().getIndex());
         caughtUp = true;
-        youngNanos = began + settings.maxReadAge().toNanos();
+        freshUntilNanos = began + settings.maxReadAge().toNanos();
     }
 
     private @Nullable TermIndex end(long deadline) {
-        while (goesOn(deadline)) {
+        while (mayWait(deadline)) {
             try {
                 return quorum.end().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException | ExecutionException unanswered) {
@@ -113,7 +113,7 @@ public final class Reads {
 
     /** Waits until applied entries make a condition true. Returns false on a timeout. */
     public boolean await(BooleanSupplier condition) {
-        return await(condition, System.nanoTime() + settings.patience().toNanos());
+        return await(condition, System.nanoTime() + settings.timeout().toNanos());
     }
 
     private boolean await(BooleanSupplier condition, long deadline) {
@@ -124,10 +124,10 @@ public final class Reads {
             TermIndex before = machine.applied();
             if (condition.getAsBoolean()) {
                 return true;
-            } else if (!goesOn(deadline)) {
+            } else if (!mayWait(deadline)) {
                 return false;
             } else if (System.nanoTime() - next >= 0) {
-                node.hurry();
+                node.fetchCommitIndex();
                 next = System.nanoTime() + pause;
                 pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
             }
@@ -136,7 +136,7 @@ public final class Reads {
     }
 
     /** Returns false after the deadline, an interrupt, or the closing of this member. */
-    public boolean goesOn(long deadline) {
+    public boolean mayWait(long deadline) {
         return deadline - System.nanoTime() > 0
                 && !connections.isClosed()
                 && !Thread.currentThread().isInterrupted();
@@ -148,7 +148,7 @@ public final class Reads {
 
     /** Returns the exception for a rejected call. {@code what} says what this member has failed to do. */
     public NoQuorumException refusal(String method, String what, @Nullable Throwable cause) {
-        String why = what + " for " + settings.patience().toMillis() + " ms. " + monitor.advice();
+        String why = what + " for " + settings.timeout().toMillis() + " ms. " + monitor.advice();
         if (connections.isClosed()) {
             why = "was closed";
         } else if (Thread.currentThread().isInterrupted()) {

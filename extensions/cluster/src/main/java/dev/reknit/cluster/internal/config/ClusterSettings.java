@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @param address where the others reach this member
  * @param folder this member's folder
  * @param bind where it listens
- * @param patience the timeout of a call or read
- * @param leaderTimeout the election timeout
+ * @param timeout the timeout of a call or read
+ * @param electionTimeout the election timeout
  * @param maxReadAge how stale a read may be
  * @param compareEvery the time between comparisons of the states
  * @param snapshotEvery the number of entries between snapshots
@@ -53,8 +53,8 @@ public record ClusterSettings(
         String address,
         Path folder,
         InetSocketAddress bind,
-        Duration patience,
-        Duration leaderTimeout,
+        Duration timeout,
+        Duration electionTimeout,
         Duration maxReadAge,
         Duration compareEvery,
         int snapshotEvery,
@@ -78,7 +78,7 @@ public record ClusterSettings(
     private static final String COMPARE_EVERY = "compareEvery";
     private static final String SNAPSHOT_EVERY = "snapshotEvery";
     private static final String STAND_INS = "standIns";
-    public static final Set<String> WORDS = Set.of(
+    public static final Set<String> PROPERTIES = Set.of(
             MEMBERS,
             MEMBER,
             ROLE,
@@ -193,11 +193,11 @@ public record ClusterSettings(
                 : FolderStoreProvider.folder(settings).resolve(own);
     }
 
-    private static Duration duration(StoreSettings settings, String word, String usual, String least, String most) {
-        Function<String, Duration> parse = text -> Values.duration(new Setting(word, text, ""));
-        Duration value = settings.duration(word, parse.apply(usual));
-        if (value.compareTo(parse.apply(least)) < 0 || value.compareTo(parse.apply(most)) > 0) {
-            throw settings.refused(word, "allowed: " + least + " to " + most);
+    private static Duration duration(StoreSettings settings, String property, String fallback, String min, String max) {
+        Function<String, Duration> parse = text -> Values.duration(new Setting(property, text, ""));
+        Duration value = settings.duration(property, parse.apply(fallback));
+        if (value.compareTo(parse.apply(min)) < 0 || value.compareTo(parse.apply(max)) > 0) {
+            throw settings.refused(property, "allowed: " + min + " to " + max);
         }
         return value;
     }
@@ -274,7 +274,7 @@ public record ClusterSettings(
 
     /** Returns the time after which a member that has not answered may be gone. */
     public Duration answerTimeout() {
-        return leaderTimeout.plusSeconds(1);
+        return electionTimeout.plusSeconds(1);
     }
 
     /** Returns the id of the Raft group, which is derived from the name of the store. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * established ones continue.
  */
 public final class Tls {
-    public static final Set<String> WORDS = Set.of(
+    public static final Set<String> PROPERTIES = Set.of(
             SharedSecret.SECRET, SharedSecret.SECONDARY, PemFiles.CERTIFICATE, PemFiles.PRIVATE_KEY, PemFiles.TRUST);
 
     private static final Duration LONGEST_WARNING = Duration.ofDays(14);

@@ -46,7 +46,7 @@ public final class Admission {
     }
 
     /** Takes the next step towards membership, if this member is out of service. */
-    public void goOn(List<Report> all) throws IOException {
+    public void step(List<Report> all) throws IOException {
         String storageFailure = node.storageFailure();
         if (storageFailure == null) {
             reportRecovery();
@@ -76,7 +76,7 @@ public final class Admission {
 
     /** The first start after the disk is back may fail for another reason, so any later one counts too. */
     private void reportRecovery() {
-        if (awaitsDisk && !node.hasEnded()) {
+        if (awaitsDisk && !node.hasStopped()) {
             awaitsDisk = false;
             monitor.storageRecovered();
         }
@@ -91,7 +91,7 @@ public final class Admission {
     private void listen(List<Report> all) throws IOException {
         Report own = reports.own();
         Report leader = leader(all, own);
-        if (node.hasEnded()) {
+        if (node.hasStopped()) {
             restart();
         } else if (isReplaced(all) || node.hasMissedMembers()) {
             node.start();
@@ -110,12 +110,12 @@ public final class Admission {
         String damage = node.damage();
         if (damage != null) {
             rebuild(leader, "its files are damaged (" + damage + ")");
-        } else if (leader != null && !leader.knows(own.peer()) && isCertain(leader, own)) {
-            if (own.knows(own.peer()) || node.hasEnded()) {
-                monitor.renewed("it was removed from the cluster", node.startAsNewMember());
+        } else if (leader != null && !leader.knows(own.peer()) && isCommitted(leader, own)) {
+            if (own.knows(own.peer()) || node.hasStopped()) {
+                monitor.rebuilt("it was removed from the cluster", node.startAsNewMember());
             }
             apply(leader);
-        } else if (node.hasEnded()) {
+        } else if (node.hasStopped()) {
             restart();
         } else if (node.hasMissedMembers()) {
             node.start();
@@ -126,7 +126,9 @@ public final class Admission {
             found(all, own);
         } else if (leader == null) {
             monitor.waiting("the others have no leader that could admit it"
-                    + (own.inherits() ? ". To found a new cluster from its data, start them with empty folders" : ""));
+                    + (own.hasFormerStore()
+                            ? ". To found a new cluster from its data, start them with empty folders"
+                            : ""));
         } else if (own.peers().isEmpty() && leader.knows(own.peer())) {
             rebuild(leader, "its log is missing");
         }
@@ -149,13 +151,13 @@ public final class Admission {
     }
 
     /** Returns whether the leader's membership is committed, and at least as new as this member's. */
-    private static boolean isCertain(Report leader, Report own) {
+    private static boolean isCommitted(Report leader, Report own) {
         return leader.applied() >= leader.peersIndex() && leader.peersIndex() >= own.peersIndex();
     }
 
     private void rebuild(@Nullable Report leader, String why) throws IOException {
         if (leader != null && reports.haveMajority(leader.peers())) {
-            monitor.renewed(why, node.startAsNewMember());
+            monitor.rebuilt(why, node.startAsNewMember());
         } else {
             monitor.out(
                     ClusterCode.CLUSTER_REBUILD_BLOCKED,
@@ -219,14 +221,15 @@ public final class Admission {
                     "the folders of members " + conflicting + " hold different stores, and a cluster starts from one."
                             + " Keep the right one, move the others away, and restart those members");
         } else if (all.stream()
-                .filter(Report::inherits)
+                .filter(Report::hasFormerStore)
                 .findFirst()
                 .orElse(all.get(0))
                 .peer()
                 .equals(own.peer())) {
             membership.checkAddress(own.peer());
             // Existing data may come from an earlier cluster, whose members must not mix with this one's.
-            boolean succeeds = own.inherits() && all.stream().allMatch(each -> each.protocol() >= Protocol.REMOVAL);
+            boolean succeeds =
+                    own.hasFormerStore() && all.stream().allMatch(each -> each.protocol() >= Protocol.REMOVAL);
             node.enter(true, succeeds ? System.currentTimeMillis() : 0);
         }
     }

@@ -43,7 +43,7 @@ public final class FormerStore {
     /** The suffix of the log files of a folder store. */
     private static final String LOG = ".log";
 
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int FINGERPRINTS_PER_ENTRY = 100_000;
     private static final int EXAMPLES = 5;
 
@@ -129,7 +129,7 @@ public final class FormerStore {
     }
 
     /** Appends all objects to the log, or reserves them for this member. */
-    void bringIn(Consumer<Command> log) {
+    void importAll(Consumer<Command> log) {
         if (!isEmpty()) {
             read(checkpoints -> objects.forEach((object, stored) -> {
                 if (stored.readable) {
@@ -185,7 +185,7 @@ public final class FormerStore {
 
     private void report(ClusterCode code, List<Member> found) {
         if (!found.isEmpty()) {
-            monitor.troubled(code.with(
+            monitor.reportProblem(code.with(
                     settings.folderBefore(),
                     found.size(),
                     found.stream().map(Messages::text).sorted().limit(EXAMPLES).toList()));
@@ -242,7 +242,7 @@ public final class FormerStore {
 
     /** Retries while the store is locked, since members on one machine may share it. */
     private Store open() {
-        long deadline = System.nanoTime() + settings.patience().toNanos();
+        long deadline = System.nanoTime() + settings.timeout().toNanos();
         while (true) {
             try {
                 return FolderStore.open(settings.folderBefore(), settings.files());
@@ -250,7 +250,7 @@ public final class FormerStore {
                 if (deadline - System.nanoTime() < 0) {
                     throw inUse;
                 }
-                LockSupport.parkNanos(AGAIN_NANOS);
+                LockSupport.parkNanos(RETRY_NANOS);
             }
         }
     }

@@ -33,7 +33,7 @@ public final class Health {
     private volatile @Nullable Machine sampled;
 
     public Health(ClusterSettings settings, Node node, ReplicatedState state, Monitor monitor) {
-        this.tolerance = settings.patience();
+        this.tolerance = settings.timeout();
         this.settings = settings;
         this.node = node;
         this.state = state;
@@ -61,7 +61,7 @@ public final class Health {
                 System.nanoTime());
         hangingCall = state.hangingCall(tolerance.toNanos());
         if (hangingCall != Decisions.NONE) {
-            monitor.troubled(ClusterCode.CLUSTER_MEMBER_STALLED.with(hangingCall - 1));
+            monitor.reportProblem(ClusterCode.CLUSTER_MEMBER_STALLED.with(hangingCall - 1));
             return;
         } else if (!progress.isStalled()) {
             monitor.resolved(ClusterCode.CLUSTER_MEMBER_STALLED);
@@ -74,7 +74,7 @@ public final class Health {
             node.suspend(diskFailure);
             return;
         }
-        monitor.troubled(ClusterCode.CLUSTER_MEMBER_STALLED.with(machine.place()));
+        monitor.reportProblem(ClusterCode.CLUSTER_MEMBER_STALLED.with(machine.place()));
         if (blocksCommits) {
             resign.run();
         }
@@ -113,7 +113,7 @@ public final class Health {
         if (storage != null) {
             return monitor.cannotWrite(storage);
         } else if (node.member() == null) {
-            String reason = monitor.whyOut();
+            String reason = monitor.outOfServiceReason();
             return reason.isEmpty() ? "it has not joined the cluster" : reason;
         }
         long hanging = hangingCall;

@@ -49,7 +49,7 @@ public final class Listeners {
     }
 
     void evictSilent() throws IOException {
-        evict(settings.leaderTimeout().multipliedBy(SILENT_ELECTION_TIMEOUTS));
+        evict(settings.electionTimeout().multipliedBy(SILENT_ELECTION_TIMEOUTS));
     }
 
     private void evict(Duration minSilence) throws IOException {

@@ -35,7 +35,7 @@ public final class Membership {
     /** The time limit of a membership change, during which a new member receives all objects. */
     private static final Duration CHANGE = Duration.ofMinutes(10);
 
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ClusterSettings settings;
     private final Node node;
@@ -68,7 +68,7 @@ public final class Membership {
     public void answer(PeerService service) {
         service.on(Request.ADMIT, from -> admit(Peer.read(from), from.readBoolean()));
         service.on(Request.LISTEN, from -> admitListener(Peer.read(from)));
-        service.on(Request.REMOVE, from -> takeOut(from.readUTF()));
+        service.on(Request.REMOVE, from -> removeVoter(from.readUTF()));
         service.on(Request.LEAD, from -> handOver(from.readUTF()));
     }
 
@@ -87,7 +87,7 @@ public final class Membership {
         askLeader(Request.ADMIT, admission(peer, true));
         long deadline = System.nanoTime() + settings.answerTimeout().toNanos();
         while (!reports.of(peer).votes() && deadline - System.nanoTime() > 0) {
-            LockSupport.parkNanos(AGAIN_NANOS); // It learns of it last.
+            LockSupport.parkNanos(RETRY_NANOS); // It learns of it last.
         }
     }
 
@@ -107,12 +107,12 @@ public final class Membership {
     }
 
     private void askLeader(Request request, Wire.Writer content) {
-        long deadline = System.nanoTime() + settings.patience().toNanos();
+        long deadline = System.nanoTime() + settings.timeout().toNanos();
         while (true) {
             try {
                 Peer leader = node.leader();
                 if (leader == null) {
-                    throw RequestException.notNow(
+                    throw RequestException.retryable(
                             "member " + settings.self() + " has no leader. Use a member that reaches a majority");
                 }
                 var unused = Futures.join(connections.ask(leader, request, content, CHANGE));
@@ -123,7 +123,7 @@ public final class Membership {
                         || Thread.currentThread().isInterrupted()) {
                     throw no;
                 }
-                LockSupport.parkNanos(AGAIN_NANOS);
+                LockSupport.parkNanos(RETRY_NANOS);
             }
         }
     }
@@ -132,18 +132,18 @@ public final class Membership {
     Peer checkAddress(Peer peer) {
         Report there = reports.of(peer.anyFolder());
         if (!there.answers()) {
-            throw RequestException.notNow(
+            throw RequestException.retryable(
                     peer + " is unreachable (" + there.problem() + "). Start it, and check its address");
         } else if (!peer.equals(peer.anyFolder()) && !there.peer().id().equals(peer.id())) {
             throw nameTaken(peer);
         } else if (there.generation() != Report.NO_GENERATION && there.generation() != node.generation()) {
-            throw RequestException.refused("member " + peer + " is rejected: " + Messages.FORMER_MEMBER);
+            throw RequestException.rejected("member " + peer + " is rejected: " + Messages.FORMER_MEMBER);
         }
         return new Peer(there.peer().id(), peer.address());
     }
 
     private RequestException nameTaken(Peer by) {
-        return RequestException.refused("another process runs as member " + by + ". Give each its own reknit.store."
+        return RequestException.rejected("another process runs as member " + by + ". Give each its own reknit.store."
                 + settings.name() + ".member");
     }
 
@@ -156,12 +156,12 @@ public final class Membership {
         if (before.contains(peer)) {
             return Wire.NOTHING;
         } else if (peer.isListener()) {
-            throw RequestException.refused(
+            throw RequestException.rejected(
                     peer + " is a listener. To give it a vote, restart it with role = voter and itself in members");
         }
         Peer namesake = find(peer.name());
         if (namesake != null && namesake.id().equals(peer.id())) {
-            throw RequestException.refused(
+            throw RequestException.rejected(
                     "it is already a member as " + namesake + ". To move it, start it with an empty folder");
         } else if (namesake != null && reports.of(namesake).answers()) {
             throw nameTaken(namesake);
@@ -171,7 +171,7 @@ public final class Membership {
                 : peer.address().equals(settings.members().get(peer.name()))
                         && !state.admitted().contains(peer.name());
         if (!expected && !byOperator) {
-            throw RequestException.refused("it is not one of the members " + before
+            throw RequestException.rejected("it is not one of the members " + before
                     + ". Add it through one of them: reknit cluster PID add " + peer);
         }
         protocol.checkSupportedBy(reports.of(peer));
@@ -179,7 +179,7 @@ public final class Membership {
             protocol.negotiate(reports.all()); // A new cluster upgrades before its first call.
         }
         if (before.size() == 1 && !state.hasCalls()) {
-            former.bringIn(command -> Futures.join(node.append(command.encoded())));
+            former.importAll(command -> Futures.join(node.append(command.encoded())));
         }
         List<Peer> after = new ArrayList<>(before);
         after.remove(namesake);
@@ -192,7 +192,7 @@ public final class Membership {
     private synchronized byte[] admitListener(Peer applicant) throws IOException {
         node.checkLeads();
         if (!state.isFormed(settings) || state.protocol() < Protocol.REMOVAL) {
-            throw RequestException.notNow(
+            throw RequestException.retryable(
                     "listeners can join once all voting members have joined, with a Reknit that supports them");
         }
         Peer peer = checkAddress(applicant);
@@ -213,7 +213,7 @@ public final class Membership {
         listeners.evictSilent();
     }
 
-    private synchronized byte[] takeOut(String name) throws IOException {
+    private synchronized byte[] removeVoter(String name) throws IOException {
         node.checkLeads();
         if (find(name) == null && state.admitted().contains(name)) {
             return Wire.NOTHING;
@@ -222,11 +222,11 @@ public final class Membership {
         List<Peer> after = new ArrayList<>(before);
         after.remove(named(name));
         if (!reports.haveMajority(after)) {
-            throw RequestException.refused("without " + name + ", no majority of " + after
+            throw RequestException.rejected("without " + name + ", no majority of " + after
                     + " would be running. Start the others first, or remove the unreachable ones");
         } else if (name.equals(settings.self())) {
             resign();
-            throw RequestException.notNow("member " + name + " is the leader, and no other member has taken over");
+            throw RequestException.retryable("member " + name + " is the leader, and no other member has taken over");
         }
         node.changeMembers(before, after);
         return Wire.NOTHING;
@@ -236,10 +236,10 @@ public final class Membership {
         node.checkLeads();
         Peer next = named(name);
         if (!reports.of(next).votes()) {
-            throw RequestException.refused("member " + next + " is not available. Start it, or choose another");
+            throw RequestException.rejected("member " + next + " is not available. Start it, or choose another");
         } else if (!name.equals(settings.self())) {
             node.handOver(next);
-            throw RequestException.notNow("member " + name + " is not the leader yet");
+            throw RequestException.retryable("member " + name + " is not the leader yet");
         }
         return Wire.NOTHING;
     }
@@ -271,7 +271,7 @@ public final class Membership {
     private Peer named(String name) {
         Peer peer = find(name);
         if (peer == null) {
-            throw RequestException.refused("there is no voting member " + name + "; allowed: "
+            throw RequestException.rejected("there is no voting member " + name + "; allowed: "
                     + node.peers().stream().map(Peer::name).sorted().collect(Collectors.joining(", ")));
         }
         return peer;

@@ -44,14 +44,14 @@ public final class ProtocolNegotiation {
         if (behind.isEmpty()) {
             var unused = node.append(new Command.Upgrade(Protocol.NEWEST).encoded());
         } else if (state.hasCalls()) {
-            monitor.troubled(ClusterCode.CLUSTER_UPGRADE_PENDING.with(behind));
+            monitor.reportProblem(ClusterCode.CLUSTER_UPGRADE_PENDING.with(behind));
         }
     }
 
     /** Throws {@link RequestException} if an applicant could not read the log. */
     void checkSupportedBy(Report applicant) {
         if (applicant.answers() && applicant.protocol() < state.protocol()) {
-            throw RequestException.refused(
+            throw RequestException.rejected(
                     "member " + applicant.peer() + " supports protocol version " + applicant.protocol()
                             + ", but the cluster uses version " + state.protocol() + ". Update Reknit on that member");
         }

@@ -31,7 +31,7 @@ public final class Reports {
     private final ReplicatedState state;
     private final Connections connections;
     private final Health health;
-    private final boolean inherits;
+    private final boolean hasFormerStore;
 
     /** Whether all members supported batches at the last poll. */
     private volatile boolean updated;
@@ -42,13 +42,13 @@ public final class Reports {
             ReplicatedState state,
             Connections connections,
             Health health,
-            boolean inherits) {
+            boolean hasFormerStore) {
         this.settings = settings;
         this.node = node;
         this.state = state;
         this.connections = connections;
         this.health = health;
-        this.inherits = inherits;
+        this.hasFormerStore = hasFormerStore;
     }
 
     public Report own() {
@@ -60,7 +60,7 @@ public final class Reports {
                 division == null ? 0 : division.getInfo().getCurrentTerm(),
                 node.machine().applied().getIndex(),
                 members == null ? -1 : members.getLogEntryIndex(),
-                inherits,
+                hasFormerStore,
                 settings.members().toString(),
                 health.fault(),
                 members == null
@@ -69,7 +69,7 @@ public final class Reports {
                 state.batched(),
                 Protocol.NEWEST,
                 node.generation(),
-                node.hasEnded(),
+                node.hasStopped(),
                 node.listeners());
     }
 
@@ -138,7 +138,7 @@ public final class Reports {
     /** Returns the members that have former stores, if those differ. A cluster can start from only one. */
     List<String> conflictingStores(List<Report> all) {
         List<Peer> owners =
-                all.stream().filter(Report::inherits).map(Report::peer).toList();
+                all.stream().filter(Report::hasFormerStore).map(Report::peer).toList();
         return owners.size() > 1
                         && owners.stream().flatMap(this::formerStore).distinct().count() > 1
                 ? owners.stream().map(Peer::name).toList()
@@ -171,7 +171,7 @@ public final class Reports {
                     return Report.unreachable(
                             peer,
                             none.why()
-                                    + (none.isCutOff()
+                                    + (none.isDisconnected()
                                             ? "; if it is running, check that both use the same secret or trust each other's certificate"
                                             : ""));
                 });

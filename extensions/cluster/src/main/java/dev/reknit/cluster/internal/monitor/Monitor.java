@@ -40,7 +40,7 @@ public final class Monitor {
     private final String member;
     private final Environment environment;
     private final ClusterMeters meters;
-    private final AtomicReference<String> whyOut = new AtomicReference<>("");
+    private final AtomicReference<String> outOfServiceReason = new AtomicReference<>("");
     private final Map<Condition, String> troubles = new ConcurrentHashMap<>();
 
     /** The latest reports of the members. */
@@ -66,7 +66,7 @@ public final class Monitor {
     public void watch(ReplicatedState state, BooleanSupplier isHealthy, BooleanSupplier isReady) {
         healthy = isHealthy;
         ready = isReady;
-        stopped = () -> state.problems(settings.patience().toNanos()).size();
+        stopped = () -> state.problems(settings.timeout().toNanos()).size();
     }
 
     private long read(ClusterMeters.Reading what) {
@@ -118,16 +118,16 @@ public final class Monitor {
     }
 
     /** Records the result of a poll, and reports an outage. */
-    public synchronized void saw(List<Report> all, boolean hasQuorum) {
+    public synchronized void recordPoll(List<Report> all, boolean hasQuorum) {
         boolean first = reports.isEmpty();
         reports = all;
         quorum = hasQuorum;
-        if (hasQuorum || first || !whyOut().isEmpty()) {
+        if (hasQuorum || first || !outOfServiceReason().isEmpty()) {
             quorumNanos = System.nanoTime();
             outage = false;
         } else if (!outage
                 && System.nanoTime() - quorumNanos
-                        > OUTAGE * settings.leaderTimeout().toNanos()) {
+                        > OUTAGE * settings.electionTimeout().toNanos()) {
             outage = true;
             meters.outages().increment();
             environment.publish(new ClusterEvent.WithoutLeader(store, member));
@@ -145,7 +145,7 @@ public final class Monitor {
         if (!addresses.equals(settings.members()) && !addresses.isEmpty()) {
             ignoredMembers = ". It uses the recorded members " + addresses + ", not the configured "
                     + settings.members() + ". If all addresses have changed, see reknit recover --help";
-            troubled(ClusterCode.CLUSTER_MEMBER_LIST_IGNORED.with(settings.members(), addresses));
+            reportProblem(ClusterCode.CLUSTER_MEMBER_LIST_IGNORED.with(settings.members(), addresses));
         }
     }
 
@@ -161,13 +161,13 @@ public final class Monitor {
     }
 
     /** Returns why this member is out of service; empty if it is not. */
-    public String whyOut() {
-        return Objects.requireNonNull(whyOut.get());
+    public String outOfServiceReason() {
+        return Objects.requireNonNull(outOfServiceReason.get());
     }
 
     /** Returns the known reasons for a missing majority, as the end of a message. */
     public String advice() {
-        String out = whyOut();
+        String out = outOfServiceReason();
         return (out.isEmpty()
                         ? "Check that the other members are running and reachable"
                         : "It is out of service: " + out)
@@ -178,20 +178,20 @@ public final class Monitor {
     }
 
     public void admitted() {
-        whyOut.set("");
+        outOfServiceReason.set("");
     }
 
     /** Notes that this member is out of service, and will join without an operator. */
     public void waiting(String why) {
-        if ("".equals(whyOut.getAndSet(why))) {
+        if ("".equals(outOfServiceReason.getAndSet(why))) {
             environment.publish(new ClusterEvent.Waiting(store, member));
         }
     }
 
     /** Reports that this member is out of service, and needs an operator. */
     public void out(ClusterCode code, String why) {
-        whyOut.set(why);
-        troubled(code.with(why));
+        outOfServiceReason.set(why);
+        reportProblem(code.with(why));
     }
 
     public String cannotWrite(String failure) {
@@ -200,12 +200,12 @@ public final class Monitor {
     }
 
     public void storageFailed(String failure) {
-        whyOut.set(cannotWrite(failure));
-        troubled(ClusterCode.CLUSTER_STORAGE_FAILED.with(settings.folder(), failure));
+        outOfServiceReason.set(cannotWrite(failure));
+        reportProblem(ClusterCode.CLUSTER_STORAGE_FAILED.with(settings.folder(), failure));
     }
 
     public void storageRecovered() {
-        whyOut.set("");
+        outOfServiceReason.set("");
         resolved(ClusterCode.CLUSTER_STORAGE_FAILED);
         inform(ClusterCode.CLUSTER_STORAGE_RECOVERED, settings.folder());
     }
@@ -222,7 +222,7 @@ public final class Monitor {
     }
 
     /** Publishes a notice, unless it repeats the previous one with its code. */
-    public void troubled(Notice notice) {
+    public void reportProblem(Notice notice) {
         String what = notice.text();
         if (!what.equals(troubles.put(notice.condition(), what))) {
             environment.publish(new ClusterEvent.Troubled(store, member, what));
@@ -265,7 +265,7 @@ public final class Monitor {
         inform(ClusterCode.CLUSTER_OBJECT_REPAIRED, Messages.text(object), from.name());
     }
 
-    public void renewed(String why, Path aside) {
+    public void rebuilt(String why, Path aside) {
         meters.repairs().increment();
         inform(ClusterCode.CLUSTER_MEMBER_REBUILT, why, aside);
     }

@@ -155,7 +155,7 @@ public final class ClusterObjects {
         }
         CompletableFuture<Boolean> repaired = object == null ? null : object.repaired();
         if (repaired != null) {
-            Futures.await(repaired, settings.patience().toNanos());
+            Futures.await(repaired, settings.timeout().toNanos());
             if (!repaired.isDone()) {
                 throw new NoQuorumException(
                         method + " was not called: " + replica + " has diverged on member " + settings.self()

@@ -35,7 +35,7 @@ public final class Compaction {
         this.transfers = transfers;
         this.standIns = standIns;
         this.usesStandIns = settings.standIns();
-        this.waitUntilNanos = System.nanoTime() + settings.patience().toNanos();
+        this.waitUntilNanos = System.nanoTime() + settings.timeout().toNanos();
         state.beforeSnapshot(this::compactLastCalls);
     }
 

@@ -38,7 +38,7 @@ import java.util.function.BinaryOperator;
 /**
  * Finds and repairs objects that differ between members. The leader appends an entry at which each member samples its
  * objects. Each hashes them while calls continue, asks the others for their hashes, and picks the same winner: the
- * state from which the last caller got its result. One thread {@linkplain #goOn drives} it; any may ask for the hashes.
+ * state from which the last caller got its result. One thread {@linkplain #step drives} it; any may ask for the hashes.
  */
 public final class Comparison {
     /**
@@ -143,14 +143,14 @@ public final class Comparison {
         service.on(Request.HASHES, from -> {
             Hashes last = own;
             if (last.index != from.readLong()) {
-                throw RequestException.notNow("its hashes are of entry " + last.index);
+                throw RequestException.retryable("its hashes are of entry " + last.index);
             }
             return Wire.bytes(last::write);
         });
     }
 
     /** Takes the next step of the comparison and its repairs. */
-    public void goOn() {
+    public void step() {
         ReplicatedState.Sample sample = state.takeSample();
         if (sample != null) {
             begin(sample);
@@ -234,7 +234,7 @@ public final class Comparison {
             return complete;
         }
         if (!ranked && !majority && groups.values().stream().mapToInt(Map::size).sum() < members) {
-            monitor.troubled(ClusterCode.CLUSTER_DIVERGENCE_UNRESOLVED.with(
+            monitor.reportProblem(ClusterCode.CLUSTER_DIVERGENCE_UNRESOLVED.with(
                     Messages.text(object.object()),
                     groups.values().stream().map(Map::keySet).toList()));
             return true;

@@ -118,7 +118,7 @@ public final class Erasure {
             FolderStore.open(backupCopy(), settings.files()).close(); // Throws while a backup reads it.
             FileUtils.deleteFully(backupCopy());
         }
-        MemberFolder.syncName(aside.toAbsolutePath());
+        MemberFolder.fsyncFolderOf(aside.toAbsolutePath());
         former.eraseRemoved();
         erased = index;
     }
@@ -131,18 +131,18 @@ public final class Erasure {
         }
         if (node.leads()) { // A follower that still needs these entries would be sent the whole snapshot.
             long deadline = System.nanoTime() + settings.answerTimeout().toNanos();
-            boolean unused = reads.await(() -> !reads.goesOn(deadline)
+            boolean unused = reads.await(() -> !reads.mayWait(deadline)
                     || reports.all().stream().noneMatch(each -> each.votes() && each.applied() < next - 1));
         }
         LogFiles before = LogFiles.of(settings);
         snapshots.purge(next - 1);
         for (Map.Entry<Path, Long> each : before.snapshots().entrySet()) {
             if (each.getValue() < index && snapshots.index() >= index && Files.deleteIfExists(each.getKey())) {
-                MemberFolder.syncName(each.getKey());
+                MemberFolder.fsyncFolderOf(each.getKey());
             }
         }
         if (!before.segments().isEmpty()) {
-            MemberFolder.syncName(before.segments().firstEntry().getValue());
+            MemberFolder.fsyncFolderOf(before.segments().firstEntry().getValue());
         }
         if (LogFiles.of(settings).predate(index)) {
             throw new IOException("files from before entry " + index + " remain in " + settings.folder());

@@ -152,7 +152,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
 
     /** Waits until the instance holds the calls up to a place, has stopped, or an outcome has arrived. */
     private void await(Member key, long place, @Nullable CompletableFuture<?> outcome, String method) {
-        long timeout = settings.patience().toNanos();
+        long timeout = settings.timeout().toNanos();
         long deadline = System.nanoTime() + timeout;
         for (long pause = FIRST_PAUSE_NANOS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS)) {
             ObjectState object = state.find(key);
@@ -166,7 +166,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
             }
             // Another method may hold the instance for as long as it likes.
             deadline = live.isBlocked() ? System.nanoTime() + timeout : deadline;
-            if (!reads.goesOn(deadline)) {
+            if (!reads.mayWait(deadline)) {
                 throw refusal(object, live, method);
             } else if (object.hasGap()) {
                 fillGaps(List.of(object));
@@ -175,7 +175,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
             }
             Futures.await(progress, pause);
             if (!progress.isDone() && !live.isWorking()) {
-                node.hurry(); // The proposal of another member may be committed already.
+                node.fetchCommitIndex(); // The proposal of another member may be committed already.
             }
         }
     }
@@ -227,9 +227,9 @@ public final class Outcomes implements Calls.OutcomeWaits {
             fillGaps(gaps);
         }
         gaps.stream()
-                .filter(each -> each.hasGapFor(settings.patience().toNanos()))
+                .filter(each -> each.hasGapFor(settings.timeout().toNanos()))
                 .findFirst()
-                .ifPresent(each -> monitor.troubled(
+                .ifPresent(each -> monitor.reportProblem(
                         ClusterCode.CLUSTER_OUTCOME_UNAVAILABLE.with(Messages.text(each.object()), each.gap())));
     }
 
@@ -239,7 +239,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
             Futures.await(
                     CompletableFuture.allOf(transfers.others().stream()
                             .filter(monitor::reaches)
-                            .map(each -> connections.ask(each, Request.COPY, to -> {}, settings.patience()))
+                            .map(each -> connections.ask(each, Request.COPY, to -> {}, settings.timeout()))
                             .toArray(CompletableFuture<?>[]::new)),
                     HANDOVER_NANOS);
         }

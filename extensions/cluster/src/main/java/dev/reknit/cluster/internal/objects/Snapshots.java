@@ -93,7 +93,7 @@ public final class Snapshots {
             var unused = Futures.join(member.getRaftLog()
                     .purge(Math.min(upTo, latest.getIndex()))
                     .copy()
-                    .orTimeout(settings.patience().toNanos(), TimeUnit.NANOSECONDS));
+                    .orTimeout(settings.timeout().toNanos(), TimeUnit.NANOSECONDS));
         }
     }
 

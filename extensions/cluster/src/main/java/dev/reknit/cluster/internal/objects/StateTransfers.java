@@ -74,7 +74,7 @@ public final class StateTransfers {
             reads.awaitNewest(OPERATION);
             Saved saved = state.transferable(Wire.readObject(from));
             if (saved == null || !saved.later().isEmpty()) {
-                throw RequestException.notNow("it has not executed all calls of the object");
+                throw RequestException.retryable("it has not executed all calls of the object");
             }
             return Wire.bytes(to -> Wire.write(saved, to));
         });
@@ -116,7 +116,7 @@ public final class StateTransfers {
         }
         if (!reads.await(() ->
                 node.machine().place() >= saved.index() && object.decisions().undecidedFrom() > saved.index())) {
-            throw RequestException.notNow("this member lags");
+            throw RequestException.retryable("this member lags");
         }
         boolean unused = state.test(object, each -> needs.test(each) && each.adopt(saved));
     }
@@ -172,6 +172,6 @@ public final class StateTransfers {
                 return Futures.join(answer);
             }
         }
-        throw RequestException.notNow("member " + source.name() + " is unreachable");
+        throw RequestException.retryable("member " + source.name() + " is unreachable");
     }
 }

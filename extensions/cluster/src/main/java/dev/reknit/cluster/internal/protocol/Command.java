@@ -183,13 +183,13 @@ public sealed interface Command {
     }
 
     /** Renews a lease, or releases it if {@code renews} is false. */
-    record Hold(String name, long token, boolean goesOn) implements Command {
+    record Hold(String name, long token, boolean renews) implements Command {
         @Override
         public void write(DataOutput to) throws IOException {
             to.writeByte(9);
             to.writeUTF(name);
             to.writeLong(token);
-            to.writeBoolean(goesOn);
+            to.writeBoolean(renews);
         }
     }
 

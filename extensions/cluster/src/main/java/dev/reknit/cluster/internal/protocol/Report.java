@@ -29,7 +29,7 @@ public record Report(
         long term,
         long applied,
         long peersIndex,
-        boolean inherits,
+        boolean hasFormerStore,
         String configured,
         String problem,
         List<Peer> peers,
@@ -95,7 +95,7 @@ public record Report(
         to.writeLong(term);
         to.writeLong(applied);
         to.writeLong(peersIndex);
-        to.writeBoolean(inherits);
+        to.writeBoolean(hasFormerStore);
         to.writeUTF(configured);
         to.writeUTF(problem.substring(0, Math.min(problem.length(), MAX_TEXT)));
         to.writeLong(batched);

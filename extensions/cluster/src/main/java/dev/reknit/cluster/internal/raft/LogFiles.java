@@ -100,7 +100,7 @@ public record LogFiles(NavigableMap<Long, Path> segments, Map<Path, Long> snapsh
             try (FileChannel file = FileChannel.open(last, StandardOpenOption.WRITE)) {
                 file.force(true);
             }
-            MemberFolder.syncName(last);
+            MemberFolder.fsyncFolderOf(last);
         }
     }
 

@@ -65,7 +65,7 @@ public final class Machine extends BaseStateMachine {
     private final Object progress = new Object();
 
     /** How many bytes of entries may come until a snapshot is due. */
-    private final AtomicLong room = new AtomicLong(UNSAVED_BYTES);
+    private final AtomicLong bytesUntilSnapshot = new AtomicLong(UNSAVED_BYTES);
 
     private volatile TermIndex applied = TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX);
 
@@ -150,10 +150,10 @@ public final class Machine extends BaseStateMachine {
             info = new FileInfo(file, RaftMetadata.writeChecksum(file.toFile()));
             monitor.resolved(ClusterCode.CLUSTER_SNAPSHOT_FAILED);
         } catch (IOException failure) {
-            monitor.troubled(ClusterCode.CLUSTER_SNAPSHOT_FAILED.with(file.getParent(), failure));
+            monitor.reportProblem(ClusterCode.CLUSTER_SNAPSHOT_FAILED.with(file.getParent(), failure));
             throw failure;
         }
-        room.set(Math.max(UNSAVED_BYTES, Files.size(file)));
+        bytesUntilSnapshot.set(Math.max(UNSAVED_BYTES, Files.size(file)));
         savedCalls = state.countCalls(last.getIndex());
         SingleFileSnapshotInfo unused = storage.updateLatestSnapshot(new SingleFileSnapshotInfo(info, last));
         return RaftLog.INVALID_LOG_INDEX;
@@ -170,7 +170,7 @@ public final class Machine extends BaseStateMachine {
         boolean leads = transaction.getServerRole() == RaftPeerRole.LEADER;
         byte[] command = entry.getStateMachineLogEntry().getLogData().toByteArray();
         Answer answer = state.apply(entry.getIndex(), Command.read(command), leads);
-        room.addAndGet(-command.length);
+        bytesUntilSnapshot.addAndGet(-command.length);
         boolean unused = updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         advance();
         return CompletableFuture.completedFuture(Message.valueOf(UnsafeByteOperations.unsafeWrap(answer.bytes())));
@@ -200,7 +200,7 @@ public final class Machine extends BaseStateMachine {
         advance();
     }
 
-    /** For {@link Node#hurry}. */
+    /** For {@link Node#fetchCommitIndex}. */
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);
@@ -305,10 +305,10 @@ public final class Machine extends BaseStateMachine {
 
     /** Makes a snapshot due, because the state no longer follows from the last snapshot and the log. */
     public void saveSoon() {
-        room.set(0);
+        bytesUntilSnapshot.set(0);
     }
 
     public boolean isSaveDue() {
-        return room.get() <= 0 || state.countCalls(applied.getIndex()) - savedCalls >= snapshotEvery;
+        return bytesUntilSnapshot.get() <= 0 || state.countCalls(applied.getIndex()) - savedCalls >= snapshotEvery;
     }
 }

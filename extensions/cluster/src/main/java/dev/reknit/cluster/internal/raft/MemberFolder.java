@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * its acknowledgements and votes.
  */
 public final class MemberFolder implements AutoCloseable {
-    static final String MARK = "member";
+    static final String ID_FILE = "member";
     static final String LOCK = "lock";
     private static final String GENERATION = "generation";
     private static final String FENCED = "fenced";
@@ -57,19 +57,19 @@ public final class MemberFolder implements AutoCloseable {
 
     /** Returns the id of the member, which is new if there is no log. */
     String id() throws IOException {
-        Path mark = folder.resolve(MARK);
+        Path idFile = folder.resolve(ID_FILE);
         if (!hasLog()) {
             write(
-                    MARK,
+                    ID_FILE,
                     settings.self()
                             + Peer.SEPARATOR
                             + UUID.randomUUID()
                             + (settings.isListener() ? Peer.LISTENER : ""));
-        } else if (!Files.exists(mark)) {
+        } else if (!Files.exists(idFile)) {
             throw new IOException(
-                    "the file " + mark + " is missing. Restore it, or delete the folder to rejoin as a new member");
+                    "the file " + idFile + " is missing. Restore it, or delete the folder to rejoin as a new member");
         }
-        String id = Files.readString(mark);
+        String id = Files.readString(idFile);
         if (!Peer.name(id).equals(settings.self())) {
             throw new IOException("the folder belongs to member " + Peer.name(id)
                     + ". Delete it: a new member receives all data from the others");
@@ -82,8 +82,8 @@ public final class MemberFolder implements AutoCloseable {
 
     /** Deletes what a stopped server no longer needs: partly received snapshots, and all data of a listener. */
     void clean() throws IOException {
-        Path mark = folder.resolve(MARK);
-        boolean ofListener = Files.exists(mark) && Files.readString(mark).endsWith(Peer.LISTENER);
+        Path idFile = folder.resolve(ID_FILE);
+        boolean ofListener = Files.exists(idFile) && Files.readString(idFile).endsWith(Peer.LISTENER);
         FileUtils.deleteFully(ofListener ? log : log.resolve("tmp"));
     }
 
@@ -165,11 +165,11 @@ public final class MemberFolder implements AutoCloseable {
             throw failure;
         }
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        syncName(file);
+        fsyncFolderOf(file);
     }
 
     /** Fsyncs the folder that contains a file. */
-    public static void syncName(Path file) throws IOException {
+    public static void fsyncFolderOf(Path file) throws IOException {
         try (FileChannel parent = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
             parent.force(true);
         }

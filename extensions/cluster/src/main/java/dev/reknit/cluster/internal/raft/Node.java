@@ -189,7 +189,7 @@ public final class Node implements AutoCloseable {
         return RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(as.id()))
                 .setStateMachineRegistry(any -> with)
-                .setProperties(RatisSettings.of(settings.folder(), settings.bind(), settings.leaderTimeout()))
+                .setProperties(RatisSettings.of(settings.folder(), settings.bind(), settings.electionTimeout()))
                 .setParameters(parameters)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
@@ -286,7 +286,7 @@ public final class Node implements AutoCloseable {
     }
 
     /** Whether the server has stopped, for instance after a failure or its removal from the cluster. */
-    public boolean hasEnded() {
+    public boolean hasStopped() {
         RaftServer.Division any = division();
         return server == null
                 || (any != null && any.getInfo().getLifeCycleState().isClosingOrClosed());
@@ -384,7 +384,7 @@ public final class Node implements AutoCloseable {
         TermIndex logged = member == null ? null : member.getRaftLog().getLastEntryTermIndex();
         // While a snapshot takes the place of the log, neither has its entries.
         if (member == null || !machine().getLifeCycleState().isRunning()) {
-            throw RequestException.notNow("it has no log now");
+            throw RequestException.retryable("it has no log now");
         }
         TermIndex applied = machine().applied();
         return new LogEnd(
@@ -417,7 +417,7 @@ public final class Node implements AutoCloseable {
     /** Throws {@link RequestException} unless it leads. */
     public void checkLeads() {
         if (!leads()) {
-            throw RequestException.notNow("member " + self.name() + " is not the leader");
+            throw RequestException.retryable("member " + self.name() + " is not the leader");
         }
     }
 
@@ -436,7 +436,7 @@ public final class Node implements AutoCloseable {
      * Fetches the commit index from the leader, which a follower would otherwise learn with the next entry or
      * heartbeat.
      */
-    public void hurry() {
+    public void fetchCommitIndex() {
         if (!leads()) {
             var unused = submit(RaftClientRequest.readRequestType(), Message.EMPTY);
         }
@@ -508,11 +508,11 @@ public final class Node implements AutoCloseable {
         synchronized (saving) {
             Machine current = machine;
             long applied = current.applied().getIndex();
-            long deadline = System.nanoTime() + settings.patience().toNanos();
+            long deadline = System.nanoTime() + settings.timeout().toNanos();
             do {
                 try {
                     var unused = check(server().snapshotManagement(SnapshotManagementRequest.newCreate(
-                            client, id(), group, number(), settings.patience().toMillis())));
+                            client, id(), group, number(), settings.timeout().toMillis())));
                 } catch (TimeoutIOException timeout) {
                     if (deadline - System.nanoTime() <= 0) {
                         throw timeout;
@@ -560,7 +560,7 @@ public final class Node implements AutoCloseable {
     private RaftServer server() {
         RaftServer running = server;
         if (running == null) {
-            throw RequestException.notNow("member " + self.name() + " is not running");
+            throw RequestException.retryable("member " + self.name() + " is not running");
         }
         return running;
     }

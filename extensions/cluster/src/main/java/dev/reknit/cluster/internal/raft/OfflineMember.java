@@ -72,7 +72,7 @@ public final class OfflineMember {
                 throw new IOException("it has " + groups.size() + " Raft logs instead of one");
             }
             return new OfflineMember(groups.get(0), skipped)
-                    .contents(Peer.name(Files.readString(folder.resolve(MemberFolder.MARK))));
+                    .contents(Peer.name(Files.readString(folder.resolve(MemberFolder.ID_FILE))));
         } catch (OverlappingFileLockException running) {
             throw new StoreException("The member in " + folder + " is running. Stop it first.", null);
         } catch (IOException | UnsupportedOperationException | IllegalStateException failure) {

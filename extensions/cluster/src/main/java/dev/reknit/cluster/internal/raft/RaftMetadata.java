@@ -44,7 +44,7 @@ final class RaftMetadata {
     /** Saves the term of a stopped server for {@link #restoreTerm}, if its file has lost it. */
     void saveTerm(long term) throws IOException {
         if (hasLostTerm()) {
-            MemberFolder.syncName(Files.write(log.resolve(SAVED_TERM + term), new byte[0]));
+            MemberFolder.fsyncFolderOf(Files.write(log.resolve(SAVED_TERM + term), new byte[0]));
         }
     }
 
@@ -65,7 +65,7 @@ final class RaftMetadata {
         }
         for (String each : saved) { // A saved term is stale once the server runs.
             Files.delete(log.resolve(each));
-            MemberFolder.syncName(log.resolve(each));
+            MemberFolder.fsyncFolderOf(log.resolve(each));
         }
     }
 

@@ -32,7 +32,7 @@ public final class RatisSettings {
         return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
     }
 
-    public static RaftProperties of(Path folder, InetSocketAddress bind, Duration leaderTimeout) {
+    public static RaftProperties of(Path folder, InetSocketAddress bind, Duration electionTimeout) {
         RaftProperties to = new RaftProperties();
         RaftConfigKeys.Rpc.setType(to, SupportedRpcType.GRPC);
         RaftServerConfigKeys.setStorageDir(to, List.of(folder.toFile()));
@@ -42,7 +42,7 @@ public final class RatisSettings {
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(to, true);
         log(to);
         snapshots(to);
-        times(to, leaderTimeout.toMillis());
+        times(to, electionTimeout.toMillis());
         return to;
     }
 

@@ -48,7 +48,7 @@ public final class Connections implements AutoCloseable {
         Peer self = identity.get();
         byte[] envelope = service.envelope(self, whom, content);
         if (closed) {
-            return CompletableFuture.failedFuture(RequestException.refused("this member was closed"));
+            return CompletableFuture.failedFuture(RequestException.rejected("this member was closed"));
         } else if (whom.id().equals(self.id())) {
             return service.answer(self, request, envelope);
         }

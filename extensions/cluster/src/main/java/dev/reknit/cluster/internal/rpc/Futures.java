@@ -29,7 +29,7 @@ public final class Futures {
     public static void await(CompletableFuture<?> future, long nanos) {
         try {
             Object unused = future.get(nanos, TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException notNow) {
+        } catch (ExecutionException | TimeoutException notDone) {
             // The caller checks the future.
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

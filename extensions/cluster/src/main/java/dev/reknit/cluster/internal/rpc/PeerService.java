@@ -56,8 +56,8 @@ public final class PeerService {
                 String sender = from.readUTF();
                 String meant = from.readUTF();
                 if (!meantStore.equals(store) || !(meant.equals(self.id()) || meant.equals(self.name()))) {
-                    throw RequestException.notNow(Peer.name(sender) + " has reached member " + self.id() + " of store "
-                            + store + " instead of " + meant + " of store " + meantStore);
+                    throw RequestException.retryable(Peer.name(sender) + " has reached member " + self.id()
+                            + " of store " + store + " instead of " + meant + " of store " + meantStore);
                 }
                 return Objects.requireNonNull(answers.get(request)).read(from);
             });
@@ -97,7 +97,7 @@ public final class PeerService {
                     if (!refused && !receiver(message).equals(id)) {
                         refused = true;
                         call.close(
-                                RequestException.refused("another member has this address now")
+                                RequestException.rejected("another member has this address now")
                                         .status(),
                                 new Metadata());
                     }

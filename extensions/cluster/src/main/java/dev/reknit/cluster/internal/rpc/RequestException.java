@@ -18,12 +18,12 @@ public final class RequestException extends RuntimeException {
     }
 
     /** The request had no effect, and a retry does not help. */
-    public static RequestException refused(String why) {
+    public static RequestException rejected(String why) {
         return new RequestException(Status.Code.FAILED_PRECONDITION, why, null);
     }
 
     /** The request had no effect, but may succeed later or with another member. */
-    public static RequestException notNow(String why) {
+    public static RequestException retryable(String why) {
         return new RequestException(Status.Code.ABORTED, why, null);
     }
 
@@ -36,7 +36,7 @@ public final class RequestException extends RuntimeException {
             }
         }
         if (root instanceof ConnectException || root instanceof UnknownHostException) {
-            return notNow(String.valueOf(root.getMessage()).replaceFirst("^finishConnect[^:]*: ", ""));
+            return retryable(String.valueOf(root.getMessage()).replaceFirst("^finishConnect[^:]*: ", ""));
         }
         Status status = Status.fromThrowable(failure);
         String why = status.getCause() == null ? String.valueOf(status.getDescription()) : root.toString();
@@ -58,12 +58,12 @@ public final class RequestException extends RuntimeException {
         return code == Status.Code.FAILED_PRECONDITION;
     }
 
-    public boolean mayBeDone() {
+    public boolean mayHaveSucceeded() {
         return !isFinal() && code != Status.Code.ABORTED;
     }
 
     /** Returns whether an established connection was closed. */
-    public boolean isCutOff() {
+    public boolean isDisconnected() {
         return code == Status.Code.UNAVAILABLE;
     }
 
@@ -85,7 +85,7 @@ public final class RequestException extends RuntimeException {
         try {
             task.run();
         } catch (RequestException no) {
-            throw new IllegalStateException((no.mayBeDone() ? "Outcome unknown: " : "Rejected: ") + no.why());
+            throw new IllegalStateException((no.mayHaveSucceeded() ? "Outcome unknown: " : "Rejected: ") + no.why());
         } catch (FaultToleranceException failure) {
             throw new IllegalStateException(failure.getMessage());
         }

@@ -31,7 +31,7 @@ public final class LeaseTable {
      * @param seenNanos when this member learned of that
      */
     public record Held(Command.Take taken, long token, long renewed, long seenNanos) {
-        public boolean hasRunOut(long nowNanos) {
+        public boolean hasExpired(long nowNanos) {
             return nowNanos - seenNanos >= taken.lengthNanos();
         }
     }
@@ -62,7 +62,7 @@ public final class LeaseTable {
         if (before == null || before.token != hold.token()) {
             return;
         }
-        if (hold.goesOn()) {
+        if (hold.renews()) {
             held.put(hold.name(), new Held(before.taken, before.token, index, System.nanoTime()));
         } else {
             held.remove(hold.name());

@@ -666,7 +666,7 @@ public final class ObjectState {
     }
 
     /** Returns whether it has the call of an entry, and has neither executed it nor a state that includes it. */
-    public boolean hasUnmade(long index) {
+    public boolean hasUnapplied(long index) {
         Stuck stopped = stuck;
         return (isPassive() || (stopped == null ? haltedAt == index : stopped.index == index)) && isSkippable(index);
     }

@@ -87,12 +87,12 @@ class BatchesTest {
         List<CompletableFuture<Answer>> failing = List.of(append(LEADER, 1), append(LEADER, 2));
         first.answer(6, Wire.NOTHING);
         CompletableFuture<Answer> later = append(LEADER, 3);
-        sent.get(0).answer.completeExceptionally(RequestException.notNow("it does not lead"));
+        sent.get(0).answer.completeExceptionally(RequestException.retryable("it does not lead"));
         for (CompletableFuture<Answer> each : failing) {
             assertThatThrownBy(() -> Futures.join(each))
                     .isInstanceOfSatisfying(
                             RequestException.class,
-                            no -> assertThat(no.mayBeDone()).isFalse());
+                            no -> assertThat(no.mayHaveSucceeded()).isFalse());
         }
         assertThat(later).isNotDone();
         assertThat(sent.get(1).numbers()).containsExactly(3L);
@@ -102,10 +102,10 @@ class BatchesTest {
     void leaderThatIsSilent_holdsUpNoCallForLong() {
         append(NEXT, 1);
         nanos += Batches.OVERDUE_NANOS - 1;
-        batches.goOn();
+        batches.sendReady();
         assertThat(sent).isEmpty();
         nanos++;
-        batches.goOn();
+        batches.sendReady();
         assertThat(sent).extracting(Sent::leader).containsExactly(NEXT);
     }
 
