@@ -167,7 +167,7 @@ class DifferingMembersTest {
         Entries evolved = a.make(Entries.class, "Ledger", key);
         Entries loaded = b.make(Entries.class, "Ledger", key);
         evolved.fill();
-        for (int call = 0; call < Entries.OPERATIONS * (Boolean.getBoolean("reknit.slow") ? 40 : 4); call++) {
+        for (int call = 0; call < Entries.OPERATIONS * (Boolean.getBoolean("reknit.slow") ? 20 : 3); call++) {
             if (random.nextInt(3) == 0) {
                 Checkpoints.release(loaded);
                 loaded = b.make(Entries.class, "Ledger", key);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.Deque;
 import java.util.HashMap;
@@ -57,6 +58,7 @@ public class Ledger implements Entries {
     private final AtomicLong total = new AtomicLong();
     private final Date updated = new Date(0);
     private final List<Integer> wrapped = Collections.synchronizedList(new ArrayList<>());
+    private Comparator<Integer> order = (one, other) -> other - one;
     private Link chain;
     private Account favorite;
     private List<String> tags = List.of();
@@ -151,7 +153,7 @@ public class Ledger implements Entries {
             }
             case 23 -> {
                 rejected.add(argument + bit);
-                rejected.sort(Collections.reverseOrder());
+                rejected.sort(order);
             }
             case 24 ->
                 accounts.put(

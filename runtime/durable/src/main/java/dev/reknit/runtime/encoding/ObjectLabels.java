@@ -192,6 +192,8 @@ final class ObjectLabels {
             return PartReader.hash(constant.name()) + 1;
         } else if (isOtherState(value)) {
             return ofValue(SaveableSerializer.listener(value) instanceof StateOwner owner ? owner.key() : null) + 1;
+        } else if (isCode(value)) {
+            return 1;
         } else if (hasIdentity(value)) {
             budget -= 1 + Math.min(size(value), MAX_SMALL);
             if (budget < 0) {
@@ -213,7 +215,10 @@ final class ObjectLabels {
 
     /** Returns the number of elements, without reading them; 0 for an object that has only fields. */
     static int size(Object object) {
-        if (object instanceof Collection<?> collection) {
+        Descriptor type = Serializers.of(object).descriptor();
+        if (type.kind() != Kind.BUILT_IN) {
+            return 0; // It may implement Collection, but its elements are behind its fields.
+        } else if (object instanceof Collection<?> collection) {
             return collection.size();
         } else if (object instanceof Map<?, ?> map) {
             return map.size();
@@ -226,7 +231,7 @@ final class ObjectLabels {
         } else if (object instanceof BitSet bits) {
             return bits.length() / PRIMITIVES_PER_ELEMENT;
         }
-        Form form = Form.of(Serializers.of(object).descriptor());
+        Form form = Form.of(type);
         return form == null || form == Form.IMMUTABLE ? 0 : Integer.MAX_VALUE;
     }
 
@@ -234,7 +239,13 @@ final class ObjectLabels {
         return !(value instanceof Bits
                 || value instanceof String
                 || Serializers.isInline(value)
+                || isCode(value)
                 || isOtherState(value));
+    }
+
+    /** Returns whether a value is a lambda, or anything else without saved contents. Its class name may differ by process. */
+    private static boolean isCode(Object value) {
+        return Serializers.of(value.getClass()) instanceof RefusedSerializer;
     }
 
     private boolean isOtherState(Object value) {
