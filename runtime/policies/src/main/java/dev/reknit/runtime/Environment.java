@@ -9,6 +9,7 @@ import dev.reknit.runtime.event.JfrListener;
 import dev.reknit.runtime.event.Listener;
 import dev.reknit.runtime.event.Occurrence;
 import dev.reknit.runtime.event.OccurrenceListener;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Slf4jListener;
 import dev.reknit.runtime.internal.ClosedOnShutdown;
 import dev.reknit.runtime.internal.StackReserve;
@@ -582,7 +583,7 @@ public final class Environment {
 
     /** Takes the lock only after SLF4J is initialized, which may run the application's code. */
     private void addDefaultListeners() {
-        Listener log = Slf4jListener.ifPresent().orElse(null);
+        Listener log = applicationLog();
         synchronized (this) {
             if (lacksDefaultListeners) {
                 List<Listener> all = new ArrayList<>();
@@ -594,6 +595,16 @@ public final class Environment {
                 listeners = List.copyOf(all);
                 lacksDefaultListeners = false;
             }
+        }
+    }
+
+    /** Returns null if SLF4J is missing or fails to start. That failure must not reach the call that has an event. */
+    private @Nullable Listener applicationLog() {
+        try {
+            return Slf4jListener.ifPresent().orElse(null);
+        } catch (RuntimeException failure) {
+            ErrorStream.print(RuntimeCode.LISTENER_FAILED.with(Slf4jListener.class.getName(), failure));
+            return null;
         }
     }
 

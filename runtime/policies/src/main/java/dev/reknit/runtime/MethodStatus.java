@@ -3,9 +3,11 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.metrics.MeterSet;
 import dev.reknit.runtime.metrics.Outages;
+import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.GuardedView;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 
 /**
  * The current plan and the meters of one method for one receiver class. It lives as long as the class, so a monitor
@@ -26,7 +28,15 @@ public final class MethodStatus {
         this.site = method.site();
         this.knownSince = environment.clock().nanoTime();
         this.meters = new MeterSet(environment.metrics(), bean.getName() + "." + method.name());
-        meters.watchOutagesSince(knownSince, environment.clock());
+        meters.watchOutagesSince(knownSince, new NanoTime(environment.clock()));
+    }
+
+    /** Not a method reference, which would slow down the first call. */
+    private record NanoTime(Clock clock) implements LongSupplier {
+        @Override
+        public long getAsLong() {
+            return clock.nanoTime();
+        }
     }
 
     /** Returns the receiver class; for a static method, the declaring class. */

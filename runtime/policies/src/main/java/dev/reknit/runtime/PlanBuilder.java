@@ -99,7 +99,8 @@ final class PlanBuilder {
             policies.add(Objects.requireNonNull(byName.get(each)));
             annotations.add(Objects.requireNonNull(effective.get(each)));
         }
-        // The weaver has checked the annotations of a method as they are written, except for the use of its key.
+        // The weaver has checked a method's annotations as written, except for the use of its key. A guard has no such
+        // check, and always has a key parameter.
         if (configured != null || method.keyParameter() >= 0) {
             IdlePolicies.report(method, annotations, environment, overrides());
         }

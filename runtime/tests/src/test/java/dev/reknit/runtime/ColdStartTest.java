@@ -39,8 +39,8 @@ class ColdStartTest {
     /** In addition, for a plan with a retry and a breaker. */
     private static final String PLAN = """
             DeferredResult DeferredResults FailureMatcher GeneratedClasses GuardedMethod Guards Layer MetaAnnotations
-            MethodStatus Observers Parts PlanBuilder PlanContext Policy States$Key Supertypes Violation WayCache
-            WayCache$1 budget.BudgetNumbers circuitbreaker.BitWindow circuitbreaker.Breaker
+            MethodStatus MethodStatus$NanoTime Observers Parts PlanBuilder PlanContext Policy States$Key Supertypes
+            Violation WayCache WayCache$1 budget.BudgetNumbers circuitbreaker.BitWindow circuitbreaker.Breaker
             circuitbreaker.BreakerCounters circuitbreaker.BreakerListener circuitbreaker.BreakerMonitoring
             circuitbreaker.BreakerNumbers circuitbreaker.BreakerPolicy circuitbreaker.BreakerSelector
             circuitbreaker.BreakerSelector$One circuitbreaker.BreakerSettings circuitbreaker.CircuitBreakerFactory

@@ -2,6 +2,7 @@ package dev.reknit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.spi.LogbackServiceProvider;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Retry;
 import dev.reknit.runtime.event.ConfigurationEvent;
@@ -50,6 +51,14 @@ class LateUseTest {
                 return service.attempts;
             }
             throw new AssertionError("the call succeeded");
+        }
+    }
+
+    /** A provider of SLF4J that fails to start. */
+    public static final class BrokenLog extends LogbackServiceProvider {
+        @Override
+        public void initialize() {
+            throw new IllegalStateException("no log today");
         }
     }
 
@@ -142,6 +151,14 @@ class LateUseTest {
     void invalidVariable_isReportedAtTheFirstCall() throws Exception {
         assertThat(NewJvm.run(directory, Map.of("RETRY_MAXRETRIES", "many"), List.of(), LateUseTest.class, "none"))
                 .contains("PLAN_REJECTED", "RETRY_MAXRETRIES", "attempts: 2, 2");
+    }
+
+    @Test
+    void logThatFailsToStartAtTheFirstEvent_doesNotAffectTheCall() throws Exception {
+        List<String> options = List.of("-Dslf4j.provider=" + BrokenLog.class.getName());
+
+        assertThat(NewJvm.run(directory, Map.of(), options, LateUseTest.class, "none"))
+                .contains("LISTENER_FAILED", "GAVE_UP", "attempts: 2, 2");
     }
 
     @Test

@@ -21,6 +21,7 @@ class LocationParsingTest {
             Inputs Path.of ClassPathFiles.NAME
             ReportCommand Path.of RuleFile.NAME
             RuleFiles new File RuleFile.NAME
+            SourceProbe Path.of FILE
             StoreSettings Path.of otherwise
             # Supplied by the JVM or by Maven.
             AbstractWeaveMojo Path.of each

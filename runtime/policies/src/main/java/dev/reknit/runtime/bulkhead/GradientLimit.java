@@ -45,7 +45,7 @@ final class GradientLimit {
     /** How much longer an attempt may take before that counts as waiting. */
     static final double TOLERANCE = 1.1;
 
-    /** Standard errors that are put down to chance: before calls are first rejected, and otherwise. */
+    /** The standard errors that are attributed to noise: before calls are first rejected, and otherwise. */
     private static final int CERTAIN = 4;
 
     private static final int LIKELY = 2;

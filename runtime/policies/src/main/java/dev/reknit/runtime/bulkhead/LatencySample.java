@@ -39,9 +39,9 @@ final class LatencySample {
     }
 
     /**
-     * Returns how many times slower this sample is than another, beyond what chance explains. Both must have latencies.
+     * Returns how many times slower this sample is than another, beyond random variation. Both must have latencies.
      *
-     * @param errors how many standard errors of the difference are put down to chance. The larger variance stands for
+     * @param errors how many standard errors of the difference are attributed to noise. The larger variance stands for
      *     both samples, because a small one may have missed the rare slow attempts
      */
     double slowdown(LatencySample other, int errors) {

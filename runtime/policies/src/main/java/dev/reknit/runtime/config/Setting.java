@@ -4,7 +4,7 @@ import dev.reknit.runtime.internal.LocationKeys;
 import dev.reknit.runtime.internal.Redaction;
 
 /**
- * A value that somebody set.
+ * A key with its value and origin.
  *
  * @param key as {@link Key} describes it
  * @param value the text, not yet parsed

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.metrics;
 
-import dev.reknit.runtime.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -46,7 +45,7 @@ public final class MeterSet {
     private volatile boolean shown;
 
     // Set before the set is shared, and only for a method.
-    private @Nullable Clock outageClock;
+    private @Nullable LongSupplier outageClock;
     private long watchedSinceNanos;
 
     private volatile @Nullable Outages outages;
@@ -132,9 +131,9 @@ public final class MeterSet {
     }
 
     /** Records the outages of the subject since a time. The record is created on first use. */
-    public void watchOutagesSince(long nanos, Clock clock) {
+    public void watchOutagesSince(long nanos, LongSupplier nanoTime) {
         watchedSinceNanos = nanos;
-        outageClock = clock;
+        outageClock = nanoTime;
     }
 
     /** Returns the record of outages; null if they are not watched. */
@@ -143,10 +142,10 @@ public final class MeterSet {
         return known != null || outageClock == null ? known : createOutages(outageClock);
     }
 
-    private synchronized Outages createOutages(Clock clock) {
+    private synchronized Outages createOutages(LongSupplier nanoTime) {
         Outages known = outages;
         if (known == null) {
-            known = new Outages(this, clock::nanoTime, watchedSinceNanos);
+            known = new Outages(this, nanoTime, watchedSinceNanos);
             outages = known;
         }
         return known;
