@@ -1,4 +1,5 @@
 /** Objects that survive a crash: encoding, journals, checkpoints and transactions. */
+@SuppressWarnings("module") // The modules of the qualified export are built later.
 module dev.reknit.durable {
     requires transitive dev.reknit.backup;
     requires transitive dev.reknit.shipping;
@@ -11,6 +12,8 @@ module dev.reknit.durable {
 
     exports dev.reknit.runtime.atomic;
     exports dev.reknit.runtime.durable;
+    exports dev.reknit.runtime.durable.shared to
+            dev.reknit.jdbc;
     exports dev.reknit.runtime.encoding;
     exports dev.reknit.runtime.encoding.bytebuddy;
     exports dev.reknit.runtime.journal;

@@ -6,6 +6,7 @@ import dev.reknit.jdbc.shared.JdbcSharedStore;
 import dev.reknit.jdbc.sql.Durations;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.Table;
+import dev.reknit.jdbc.transaction.SharedStoreTransactions;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.SharedStore;
@@ -75,7 +76,8 @@ public final class JdbcStoreProvider implements StoreProvider {
         }
         FolderStoreSettings form = FolderStoreSettings.of(settings);
         long lease = millis(settings, LEASE, Durations.LEASE);
-        return JdbcSharedStore.open(connect(settings, lease), name(settings), lease, form);
+        return SharedStoreTransactions.install(
+                JdbcSharedStore.open(connect(settings, lease), name(settings), lease, form));
     }
 
     private static String name(StoreSettings settings) {

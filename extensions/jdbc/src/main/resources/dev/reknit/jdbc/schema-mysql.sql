@@ -28,7 +28,7 @@ create table if not exists reknit_piece (
     primary key (folder, file, position, number)
 ) engine = InnoDB row_format = dynamic character set utf8mb4 collate utf8mb4_bin;
 
--- The objects of shared stores: which process holds each, and which one waits for it.
+-- The objects of shared stores. A call locks the row; version and since identify the last commit.
 create table if not exists reknit_object (
     id bigint primary key,
     name varbinary(3000) not null unique,
@@ -41,6 +41,17 @@ create table if not exists reknit_object (
     since bigint not null default 0,
     unique (asked, id),
     unique (outbox, name)
+) engine = InnoDB row_format = dynamic character set utf8mb4 collate utf8mb4_bin;
+
+-- The outboxes of those objects that have messages: the next attempt, and the process that delivers.
+create table if not exists reknit_outbox (
+    id bigint not null,
+    outbox varchar(500) not null,
+    token bigint not null,
+    failures int not null,
+    due bigint not null,
+    claim varbinary(100) not null,
+    primary key (id, outbox)
 ) engine = InnoDB row_format = dynamic character set utf8mb4 collate utf8mb4_bin;
 
 -- Outcomes of transactions that changed both rows and durable objects.

@@ -7,9 +7,11 @@ import dev.reknit.jdbc.folder.JdbcFolderTest;
 import dev.reknit.jdbc.folder.JdbcStoreContractTest;
 import dev.reknit.jdbc.folder.NetworkFaults;
 import dev.reknit.jdbc.lease.JdbcLeaseStoreTest;
-import dev.reknit.jdbc.shared.HandoverTest;
 import dev.reknit.jdbc.shared.SharedMigrationTest;
+import dev.reknit.jdbc.shared.SharedObjectsTest;
+import dev.reknit.jdbc.shared.SharedOutboxTest;
 import dev.reknit.jdbc.shared.SharedStoreTest;
+import dev.reknit.jdbc.shared.SharedTransactionsTest;
 import dev.reknit.runtime.quorum.MemberStore;
 import dev.reknit.samples.postgres.MySqlServer;
 import java.io.IOException;
@@ -94,7 +96,28 @@ class MySqlTest {
     }
 
     @Nested
-    class Handovers extends HandoverTest {
+    class SharedOutboxes extends SharedOutboxTest {
+        @Override
+        protected DataSource newDatabase() {
+            return pool();
+        }
+    }
+
+    @Nested
+    class SharedTransactions extends SharedTransactionsTest {
+        @Override
+        protected DataSource newDatabase() {
+            return pool();
+        }
+
+        @Override
+        protected int statementsBeforeLocks(int locks) {
+            return locks;
+        }
+    }
+
+    @Nested
+    class SharedObjects extends SharedObjectsTest {
         @Override
         protected DataSource newDatabase() {
             return pool();

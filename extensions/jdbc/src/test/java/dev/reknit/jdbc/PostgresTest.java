@@ -9,7 +9,6 @@ import dev.reknit.jdbc.folder.JdbcFolderTest;
 import dev.reknit.jdbc.folder.JdbcStoreContractTest;
 import dev.reknit.jdbc.lease.JdbcLeaseStoreTest;
 import dev.reknit.jdbc.lease.LockHolder;
-import dev.reknit.jdbc.shared.HandoverTest;
 import dev.reknit.jdbc.shared.SharedChaos;
 import dev.reknit.jdbc.shared.SharedCosts;
 import dev.reknit.jdbc.shared.SharedMigrationTest;
@@ -167,15 +166,6 @@ class PostgresTest {
         @Override
         protected String newUrl() {
             return server.newSchemaUrl();
-        }
-    }
-
-    @Nested
-    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    class Handovers extends HandoverTest {
-        @Override
-        protected DataSource newDatabase() {
-            return newSchema();
         }
     }
 

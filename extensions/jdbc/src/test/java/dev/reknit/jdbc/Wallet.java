@@ -11,8 +11,11 @@ public interface Wallet {
     /** A call without a journal entry. */
     void addUnjournaled(long amount);
 
-    /** A getter. */
+    /** Reads a collection, so it takes the lock. */
     List<Long> amounts();
+
+    /** A plain getter. */
+    int size();
 
     /** The further features of one that logs effects. */
     interface Rich extends Wallet {
@@ -24,6 +27,9 @@ public interface Wallet {
 
         long reading(LongSupplier body);
 
+        /** Adds 0 in a call that is neither journaled nor atomic. */
+        void changing(Runnable body);
+
         void link(Wallet other);
 
         Wallet linked();
@@ -34,5 +40,7 @@ public interface Wallet {
         void send(String message);
 
         int pending();
+
+        List<String> deadLetters();
     }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -23,6 +24,12 @@ import org.jspecify.annotations.Nullable;
 public final class Connections implements AutoCloseable {
     private static final int MAX_OPEN = 8;
 
+    /** The connections that calls may {@linkplain #hold hold}, if Reknit opens them itself. */
+    private static final int MAX_HELD = 16;
+
+    /** The same for a pool of unknown size. */
+    private static final int MAX_HELD_OF_POOL = 4;
+
     /** Bounds the threads that are stuck in a driver or pool. */
     private static final int MAX_REQUESTS = 64;
 
@@ -32,6 +39,7 @@ public final class Connections implements AutoCloseable {
     private final @Nullable Callable<Session> overflow;
     private final int maxIdle;
     private final boolean plain;
+    private final Semaphore holders;
 
     /** Fair, so that a busy journal cannot starve lease renewals. Guards all fields below. */
     private final ReentrantLock lock = new ReentrantLock(true);
@@ -42,13 +50,18 @@ public final class Connections implements AutoCloseable {
     /** The deadlines of the unfinished requests for a new connection. */
     private final List<Long> requests = new ArrayList<>();
 
+    /** Counts the connections that run short work. Those that calls hold must not keep that from getting one. */
     private int inUse;
+
+    private int held;
     private int waiting;
     private int users = 1;
     private long nextOverflow = System.nanoTime();
     private @Nullable SQLException failure;
 
-    private Connections(Callable<Session> source, @Nullable Callable<Session> overflow, int maxIdle, boolean plain) {
+    private Connections(
+            Callable<Session> source, @Nullable Callable<Session> overflow, int maxIdle, boolean plain, int maxHeld) {
+        this.holders = new Semaphore(maxHeld, true);
         this.source = source;
         this.overflow = overflow;
         this.maxIdle = maxIdle;
@@ -57,7 +70,7 @@ public final class Connections implements AutoCloseable {
 
     /** Opens its own connections, and keeps them. */
     public static Connections own(DriverConnector driver) {
-        return new Connections(() -> Session.of(driver.connect()), null, MAX_OPEN, true);
+        return new Connections(() -> Session.of(driver.connect()), null, MAX_HELD, true, MAX_HELD);
     }
 
     /** Borrows a connection from the application's pool for each use. */
@@ -76,7 +89,44 @@ public final class Connections implements AutoCloseable {
                 () -> Session.of(pool.getConnection()),
                 hikari ? () -> HikariOverflow.open(pool) : null,
                 maxIdle,
-                hikari);
+                hikari,
+                hikari ? Math.max(1, hikariSize(pool) / 2) : MAX_HELD_OF_POOL);
+    }
+
+    private static int hikariSize(DataSource pool) {
+        try {
+            int size = (int) pool.getClass().getMethod("getMaximumPoolSize").invoke(pool);
+            return size > 0 ? size : 2 * MAX_HELD_OF_POOL; // Unset until the pool starts.
+        } catch (ReflectiveOperationException otherVersion) {
+            return 2 * MAX_HELD_OF_POOL;
+        }
+    }
+
+    /** Returns the permits to hold a connection. They leave some to the bodies of the calls that hold the others. */
+    Semaphore holders() {
+        return holders;
+    }
+
+    /** As {@link #take}, for the duration of a call. {@link #release} ends that. */
+    Session hold(long deadline) throws SQLException {
+        Session session = take(deadline);
+        moveToHeld(1);
+        return session;
+    }
+
+    void release(Session session, boolean healthy) {
+        moveToHeld(-1);
+        giveBack(session, healthy);
+    }
+
+    private void moveToHeld(int count) {
+        lock.lock();
+        try {
+            inUse -= count;
+            held += count;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Returns whether the connections are known not to enlist in the transaction of the thread that uses them. */
@@ -177,7 +227,7 @@ public final class Connections implements AutoCloseable {
     }
 
     private boolean keep(Session session) {
-        return idle.size() < Math.max(waiting, users > 0 ? maxIdle : 0) && idle.offerFirst(session);
+        return idle.size() < Math.max(waiting, users > 0 ? maxIdle - held : 0) && idle.offerFirst(session);
     }
 
     /** Takes a connection back. After a failure it is discarded, with the idle ones, which lead to the same server. */

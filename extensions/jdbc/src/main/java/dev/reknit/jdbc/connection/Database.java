@@ -209,16 +209,37 @@ public final class Database implements AutoCloseable {
         return run(Mode.AUTO_COMMIT, work);
     }
 
+    /**
+     * As {@link #execute}, for a query that rejects a PostgreSQL standby itself. A borrowed connection then needs no
+     * statement besides that query.
+     */
+    public <T extends @Nullable Object> T query(Work<T> work) throws IOException {
+        return run(Mode.QUERY, work);
+    }
+
+    /**
+     * Returns a transaction that stays open while the application runs. It connects at its first statement.
+     *
+     * @param idleMillis the time after which the server ends it, if this process is paused or cut off
+     */
+    public OpenTransaction open(long idleMillis) {
+        return new OpenTransaction(this, server.connections, idleMillis);
+    }
+
     private enum Mode {
         CONNECT,
+        QUERY,
         AUTO_COMMIT,
         TRANSACTION
     }
 
-    /** An interrupt would close the files of an embedded H2, so that never runs on a thread of the application. */
     private <T extends @Nullable Object> T run(Mode mode, Work<T> work) throws IOException {
-        boolean direct = server.connections.arePlain() && server.dialect != null && server.dialect != Dialect.H2;
-        return direct ? retry(mode, work) : IoThread.call(() -> retry(mode, work));
+        return runsOnCaller() ? retry(mode, work) : IoThread.call(() -> retry(mode, work));
+    }
+
+    /** An interrupt would close the files of an embedded H2, so that never runs on a thread of the application. */
+    boolean runsOnCaller() {
+        return server.connections.arePlain() && server.dialect != null && server.dialect != Dialect.H2;
     }
 
     private <T extends @Nullable Object> T retry(Mode mode, Work<T> work) throws IOException {
@@ -242,7 +263,7 @@ public final class Database implements AutoCloseable {
                         throw failed(e);
                     }
                     limit = e instanceof SQLTimeoutException ? Math.min(timeout, 2 * limit) : limit;
-                    if (!reported && elapsed >= REPORT_AFTER_NANOS) {
+                    if (!reported && elapsed >= REPORT_AFTER_NANOS && !SqlAdvice.isLostRace(e)) {
                         reported = true;
                         environment().publish(StoreCode.DATABASE_RETRYING.at(this, SqlAdvice.on(e), e));
                     }
@@ -281,7 +302,8 @@ public final class Database implements AutoCloseable {
         boolean healthy = false;
         try {
             server.dialect = session.dialect();
-            Connection connection = session.begin(left, server.needsPrimary && mode != Mode.CONNECT);
+            boolean checksItself = mode == Mode.QUERY && server.dialect == Dialect.POSTGRESQL;
+            Connection connection = session.begin(left, server.needsPrimary && mode != Mode.CONNECT && !checksItself);
             if (server.place == null) {
                 server.place = Places.of(
                         Objects.requireNonNullElse(connection.getMetaData().getURL(), toString()));

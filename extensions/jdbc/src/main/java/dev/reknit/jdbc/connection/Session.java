@@ -45,7 +45,7 @@ final class Session {
 
     /** Returns the connection in auto-commit mode, with a limit on each wait for the server. */
     Connection begin(long nanos, boolean needsPrimary) throws SQLException {
-        connection.setNetworkTimeout(DIRECT, (int) Math.min(Integer.MAX_VALUE, Math.max(0, nanos) / 1_000_000 + 1));
+        within(nanos);
         if (!connection.getAutoCommit()) {
             connection.setAutoCommit(true);
         }
@@ -53,6 +53,12 @@ final class Session {
             dialect.checkPrimary(connection);
             primary = true;
         }
+        return connection;
+    }
+
+    /** Returns the connection as it is, with a limit on each wait for the server. */
+    Connection within(long nanos) throws SQLException {
+        connection.setNetworkTimeout(DIRECT, (int) Math.min(Integer.MAX_VALUE, Math.max(0, nanos) / 1_000_000 + 1));
         return connection;
     }
 

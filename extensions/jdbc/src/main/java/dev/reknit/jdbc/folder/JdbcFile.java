@@ -1,6 +1,8 @@
 package dev.reknit.jdbc.folder;
 
+import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.Updates;
 import dev.reknit.runtime.store.DataFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -103,7 +105,9 @@ public final class JdbcFile implements DataFile {
     @Override
     public synchronized void truncate(long bytes) throws IOException {
         if (bytes < size) {
-            folder.chain().change(connection -> folder.pieces().cut(connection, number, bytes));
+            folder.chain()
+                    .change(connection ->
+                            folder.pieces().cut(Updates.on(connection), Dialect.of(connection), number, bytes));
             size = bytes;
             written = Math.min(written, bytes);
         }

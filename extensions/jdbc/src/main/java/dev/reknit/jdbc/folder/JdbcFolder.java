@@ -7,6 +7,7 @@ import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Durations;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.Table;
+import dev.reknit.jdbc.sql.Updates;
 import dev.reknit.runtime.lock.LeaseStore;
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.RemoteFolder;
@@ -164,7 +165,7 @@ public final class JdbcFolder implements RemoteFolder {
             if (!isBehindAll) {
                 pieces.clear(connection, file, position, position + data.length);
             }
-            pieces.insert(connection, file, position, number, data);
+            pieces.insert(Updates.on(connection), file, position, number, data);
         });
     }
 
@@ -200,7 +201,7 @@ public final class JdbcFolder implements RemoteFolder {
         JdbcFile replaced = files.get(to);
         transactWithout(replaced, connection -> {
             if (replaced != null) {
-                pieces.deleteFile(connection, replaced.number());
+                pieces.deleteFile(Updates.on(connection), replaced.number());
             }
             Sql.update(
                     connection,
@@ -216,7 +217,7 @@ public final class JdbcFolder implements RemoteFolder {
     @Override
     public synchronized void delete(String name) throws IOException {
         JdbcFile file = (JdbcFile) open(name);
-        transactWithout(file, connection -> pieces.deleteFile(connection, file.number()));
+        transactWithout(file, connection -> pieces.deleteFile(Updates.on(connection), file.number()));
         files.remove(name);
     }
 

@@ -2,6 +2,7 @@ package dev.reknit.jdbc.folder;
 
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.Updates;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -59,9 +60,9 @@ public record Pieces(long folder) {
                 == 1;
     }
 
-    public void deleteFile(Connection connection, long file) throws SQLException {
-        Sql.update(connection, "delete" + OF_FILE, folder, file);
-        Sql.update(connection, "delete from reknit_file where folder = ? and file = ?", folder, file);
+    public void deleteFile(Updates to, long file) throws SQLException {
+        to.add("delete" + OF_FILE, folder, file);
+        to.add("delete from reknit_file where folder = ? and file = ?", folder, file);
     }
 
     /** Deletes the pieces that lie entirely in a range. */
@@ -76,16 +77,15 @@ public record Pieces(long folder) {
                 to);
     }
 
-    public void insert(Connection connection, long file, long position, long number, byte[] data) throws SQLException {
-        Sql.update(connection, INSERT + " values (?, ?, ?, ?, ?)", folder, file, position, number, data);
+    public void insert(Updates to, long file, long position, long number, byte[] data) throws SQLException {
+        to.add(INSERT + " values (?, ?, ?, ?, ?)", folder, file, position, number, data);
     }
 
     /** Deletes the contents from a position on. */
-    public void cut(Connection connection, long file, long end) throws SQLException {
-        String length = Dialect.of(connection) == Dialect.MYSQL ? "? - position" : "cast(? - position as integer)";
-        Sql.update(connection, "delete" + OF_FILE + " and position >= ?", folder, file, end);
-        Sql.update(
-                connection,
+    public void cut(Updates to, Dialect dialect, long file, long end) throws SQLException {
+        String length = dialect == Dialect.MYSQL ? "? - position" : "cast(? - position as integer)";
+        to.add("delete" + OF_FILE + " and position >= ?", folder, file, end);
+        to.add(
                 "update reknit_piece set data = substring(data from 1 for " + length + ")"
                         + " where folder = ? and file = ? and position > ? and position + octet_length(data) > ?",
                 end,

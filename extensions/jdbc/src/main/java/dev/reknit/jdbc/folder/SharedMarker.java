@@ -7,18 +7,23 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Set;
 
 /** Distinguishes a shared store from a store of one process, so that neither is opened as the other. */
 public record SharedMarker(Database database, String store) {
     /** A file in the folder that the store would have if it were not shared. Its number is the time of the last listing. */
-    public static final String MARKER = "shared";
+    public static final String MARKER = "shared by row locks";
+
+    /** The name of that file in earlier versions, which do not open a store without it. */
+    public static final String FORMER_MARKER = "shared";
 
     public static final String OF_STORE = " where folder in (select id from reknit_lease where name = ?)";
-    /** Returns whether the store is shared, in either layout. */
+
+    /** Returns whether the store is shared, in any layout. */
     public boolean isShared() throws IOException {
         return database.has(Table.FILE)
-                && database.<Boolean>execute(
-                        (connection, again) -> files(connection).contains(MARKER)
+                && database.<Boolean>execute((connection, again) ->
+                        files(connection).stream().anyMatch(Set.of(MARKER, FORMER_MARKER)::contains)
                                 || Sql.number(
                                                 connection,
                                                 "select 1 from reknit_lease where name like ? escape '!' limit 1",

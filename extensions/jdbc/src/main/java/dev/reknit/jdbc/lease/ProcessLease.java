@@ -41,6 +41,7 @@ public final class ProcessLease implements AutoCloseable {
     private volatile Validity validity = new Validity(EXPIRED, 0);
     private volatile @Nullable IOException outage;
     private volatile boolean closed;
+    private volatile Runnable afterRenewal = () -> {};
 
     /** Guarded by {@link #renewing}. */
     private long terms;
@@ -66,6 +67,11 @@ public final class ProcessLease implements AutoCloseable {
 
     public String name() {
         return name;
+    }
+
+    /** Runs a task after each attempt to renew the lease, which may have begun a new term. The task must not block. */
+    public void afterRenewals(Runnable task) {
+        afterRenewal = task;
     }
 
     /** Returns the current term, or {@link #EXPIRED}. Does not ask the database. */
@@ -148,6 +154,7 @@ public final class ProcessLease implements AutoCloseable {
         } finally {
             renewing.unlock();
             renewLater();
+            afterRenewal.run();
         }
     }
 

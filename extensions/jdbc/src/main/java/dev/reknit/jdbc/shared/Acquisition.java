@@ -11,9 +11,13 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Acquires one object of a shared store: creates it, takes it if it is free, or waits for its holder. For one thread. */
+/**
+ * Gives one object of a shared store to this process, or to {@link ObjectRows#EVERYBODY}: creates its row, takes it if no
+ * process owns it, or waits for its owner. For one thread.
+ */
 final class Acquisition {
     private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -24,6 +28,8 @@ final class Acquisition {
     private final SharedMigration migration;
     private final ObjectName name;
     private final Request request;
+    private final String owner;
+    private final BooleanSupplier isOwnedHere;
     private final Clock clock;
     private final long beganNanos;
 
@@ -32,13 +38,17 @@ final class Acquisition {
 
     private boolean holderIsAlive;
 
-    /** The server's time when this process first asked for the object; 0 if it has not. */
-    private long since;
-
     /** An object's row as it was acquired, in a term of the lease. */
     record Acquired(long id, long version, long term) {}
 
-    Acquisition(ObjectRows rows, ProcessLease lease, ObjectName name, Request request) {
+    /**
+     * Creates an acquisition, which is for everybody if the request is {@linkplain Request#movable movable}.
+     *
+     * @param isOwnedHere whether a row that names this process is still in use, rather than left by a failure
+     */
+    Acquisition(ObjectRows rows, ProcessLease lease, ObjectName name, Request request, BooleanSupplier isOwnedHere) {
+        this.owner = request.movable() ? ObjectRows.EVERYBODY : lease.name();
+        this.isOwnedHere = isOwnedHere;
         this.database = rows.database();
         this.rows = rows;
         this.lease = lease;
@@ -72,19 +82,39 @@ final class Acquisition {
                     .fence(name, row.id())
                     .ifPresent(
                             older -> await(older, false, "Stop that process, which runs an older version of Reknit"));
-        } else if (holder == null || row.owner().equals(lease.name())) {
-            if (database.<Boolean>execute((connection, again) -> rows.take(connection, row, request))) {
-                return new Acquired(row.id(), row.version() + 1, term);
-            }
+        } else if (row.owner().equals(ObjectRows.EVERYBODY)) {
+            return request.movable() ? new Acquired(row.id(), row.version(), term) : take(row, term);
+        } else if (holder == null || (row.owner().equals(lease.name()) && !isOwnedHere.getAsBoolean())) {
+            return take(row, term);
         } else if (!revokeOrAsk(row, holder)) {
             await(
                     holder,
                     row.movable(),
                     row.movable()
-                            ? "It is still in use there, or cannot be saved. Try again, or raise reknit.store.<name>.timeout"
-                            : "Release it there, or obtain it there by Checkpoints.get, so that it is handed over");
+                            ? "It runs an older version of Reknit, and is still using the object. Try again, or stop it"
+                            : "Release it there, or obtain it there by Checkpoints.get, so that all processes can use it");
         }
         return null;
+    }
+
+    /** Queues for the row lock like a call, so that the calls on a busy object cannot starve it. */
+    private @Nullable Acquired take(ObjectRows.Row seenRow, long term) throws IOException {
+        return database.<Optional<Acquired>>transact((connection, again) -> {
+                    ObjectRows.Row row = rows.lock(connection, name);
+                    boolean isFree = row != null
+                            && row.owner().equals(seenRow.owner())
+                            && (row.version() == seenRow.version()
+                                    || row.owner().equals(ObjectRows.EVERYBODY));
+                    return row != null && isFree && rows.take(connection, row, owner, listsNoOutbox())
+                            ? Optional.of(new Acquired(row.id(), row.version() + 1, term))
+                            : Optional.empty();
+                })
+                .orElse(null);
+    }
+
+    /** An owner delivers its messages itself, so others have to look for those that it leaves. */
+    private boolean listsNoOutbox() {
+        return request.hasOutbox() && !request.movable();
     }
 
     private Optional<Acquired> create(long term) throws IOException {
@@ -97,18 +127,22 @@ final class Acquisition {
                 return Optional.empty();
             }
             long id = migration.reserve(connection, name);
-            ObjectRows.insert(connection, id, name, lease.name(), request.movable(), request.hasOutbox());
+            if (id == 0) {
+                return Optional.empty();
+            }
+            ObjectRows.insert(connection, id, name, owner, listsNoOutbox());
             return Optional.of(new Acquired(id, 0, term));
         });
     }
 
     private boolean revokeOrAsk(ObjectRows.Row row, Leases.Row holder) throws IOException {
         return database.execute((connection, again) -> {
-            if (lease.revoke(connection, row.owner(), holder)) {
+            if (!row.owner().equals(lease.name()) && lease.revoke(connection, row.owner(), holder)) {
                 return true;
             }
-            since = since == 0 ? holder.now() : since;
-            rows.request(connection, row, since);
+            if (row.movable()) {
+                rows.requestHandover(connection, row);
+            }
             return false;
         });
     }

@@ -6,12 +6,13 @@ import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.lease.ProcessLease;
 import dev.reknit.jdbc.sql.Durations;
 import dev.reknit.jdbc.sql.Table;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.durable.shared.VersionedStore;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.InlineStore;
 import dev.reknit.runtime.store.IoThread;
-import dev.reknit.runtime.store.SharedStore;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLockedException;
@@ -21,23 +22,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store in a database that several processes use. Each object has a {@linkplain ObjectRows row} that names its owner,
- * and an {@link ObjectFolder}. The process has one {@link ProcessLease} and one {@link RequestPoller}, however many
- * objects it holds. Thread-safe.
+ * A store in a database that several processes use. Each object has a {@linkplain ObjectRows row} and an {@link
+ * ObjectFolder}. A call on an object from {@code Checkpoints.get} locks the row in a {@link RowTransaction}, and a read
+ * is a {@link RowRead}. An object that was constructed with {@code new} is an {@link OwnedObject} of its process, under
+ * one {@link ProcessLease} for all of them. Thread-safe.
  */
-public final class JdbcSharedStore implements SharedStore {
+public final class JdbcSharedStore implements VersionedStore {
+    private static final long RECOVERY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private final Database database;
     private final String name;
     private final FolderStoreSettings settings;
     private final ProcessLease lease;
     private final ObjectRows rows;
-    private final RequestPoller poller;
+    private final long leaseMillis;
+    private volatile ApplicationTransactions application = unit -> null;
 
-    /** The objects of this process; empty while one is being acquired. */
+    /** The objects that this process owns; empty while one is being acquired. */
     private final Map<ObjectName, Optional<OwnedObject>> held = new ConcurrentHashMap<>();
 
     private final Set<OwnedObject> suspended = ConcurrentHashMap.newKeySet();
@@ -49,6 +56,7 @@ public final class JdbcSharedStore implements SharedStore {
     private final AtomicBoolean outageReported = new AtomicBoolean();
     private volatile long confirmedTerm;
     private volatile boolean closing;
+    private volatile boolean closed;
     private volatile boolean closesWithObject;
 
     private JdbcSharedStore(Database database, String name, long leaseMillis, FolderStoreSettings settings)
@@ -59,7 +67,7 @@ public final class JdbcSharedStore implements SharedStore {
         this.lease = new ProcessLease(database, leaseMillis, database + "#" + name);
         this.rows = new ObjectRows(database, lease.name());
         this.confirmedTerm = lease.term();
-        this.poller = new RequestPoller(rows, this::notifyHolder, this::recoverLater);
+        this.leaseMillis = leaseMillis;
     }
 
     /**
@@ -80,7 +88,7 @@ public final class JdbcSharedStore implements SharedStore {
             }
             migration.listAll();
             opened = new JdbcSharedStore(database, name, leaseMillis, settings);
-            opened.poller.pollLater();
+            opened.lease.afterRenewals(opened::recoverLater);
             return opened;
         } catch (IOException e) {
             throw new StoreException(
@@ -98,7 +106,9 @@ public final class JdbcSharedStore implements SharedStore {
                 open(database, object.store(), Durations.LEASE.toMillis(), FolderStoreSettings.DEFAULTS);
         try {
             store.closesWithObject = true;
-            return store.call("open " + object.text(), () -> new ObjectFolder(store.own(object, pinned(List.of()))));
+            return store.call(
+                    "open " + object.text(),
+                    () -> store.own(object, pinned(List.of())).load());
         } catch (RuntimeException e) {
             store.close();
             throw e;
@@ -108,6 +118,78 @@ public final class JdbcSharedStore implements SharedStore {
     private static Request pinned(List<String> formerNames) {
         return new Request(formerNames, false, true, () -> {}, () -> {});
     }
+
+    /** Lets atomic calls lock their rows in the transactions of the application. */
+    public JdbcSharedStore joining(ApplicationTransactions transactions) {
+        application = transactions;
+        return this;
+    }
+
+    // ---- objects that calls lock
+
+    @Override
+    public Version read(Subject object, @Nullable Image known, @Nullable Transaction running) {
+        return call(
+                () -> "read " + nameOf(object).text(),
+                () -> new RowRead(this, object, (ObjectImage) known).run((RowTransaction) running));
+    }
+
+    @Override
+    public Transaction begin(@Nullable AtomicUnit unit) {
+        return new RowTransaction(this, unit == null ? () -> null : () -> application.join(unit));
+    }
+
+    @Override
+    public long timeoutNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(database.timeoutMillis());
+    }
+
+    @Override
+    public @Nullable Claim claim(Member object, String outbox, int awaitedFailures) {
+        return call("deliver the messages of " + object.name(), () -> {
+                    lease.renewedTerm();
+                    return outboxes().claim(new ObjectName(name, object), outbox, awaitedFailures);
+                })
+                .orElse(null);
+    }
+
+    /** Makes an object's row lockable: creates or migrates it, or waits until its owner has released it. */
+    void share(Subject subject) throws IOException {
+        ObjectName object = nameOf(subject);
+        Request request = new Request(List.of(), true, subject.hasOutbox(), () -> {}, () -> {});
+        new Acquisition(rows, lease, object, request, () -> held.containsKey(object)).run();
+    }
+
+    /** Moves the state that an object has under a former name of its class; returns whether there was one. */
+    boolean adoptFormerName(Subject subject) throws IOException {
+        ObjectName own = nameOf(subject);
+        for (String each : subject.formerNames()) {
+            ObjectName former =
+                    new ObjectName(name, new Member(each, subject.member().key()));
+            if (rows.contains(former)) {
+                Request request = new Request(List.of(), false, subject.hasOutbox(), () -> {}, () -> {});
+                synchronized (rows) { // Two threads of a process cannot own one object.
+                    rename(former, own, request);
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
+    ObjectName nameOf(Subject subject) {
+        return new ObjectName(name, subject.member());
+    }
+
+    OutboxRows outboxes() {
+        return new OutboxRows(database, lease.name());
+    }
+
+    long leaseMillis() {
+        return leaseMillis;
+    }
+
+    // ---- objects that this process owns
 
     @Override
     public Store open(Member object, List<String> formerNames) {
@@ -123,7 +205,7 @@ public final class JdbcSharedStore implements SharedStore {
             }
             OwnedObject owned = own(own, request);
             try {
-                ObjectFolder folder = new ObjectFolder(owned);
+                ObjectFolder folder = owned.load();
                 return new Loaded(new InlineStore(folder, settings), folder, owned);
             } catch (IOException | RuntimeException | Error e) {
                 owned.release(false);
@@ -137,13 +219,14 @@ public final class JdbcSharedStore implements SharedStore {
             throw new StoreLockedException(database + "#" + object.text(), "this process", "Release it first");
         }
         try {
-            OwnedObject owned =
-                    new OwnedObject(this, object, request, new Acquisition(rows, lease, object, request).run());
+            OwnedObject owned = new OwnedObject(
+                    this, object, request, new Acquisition(rows, lease, object, request, () -> false).run());
             held.put(object, Optional.of(owned));
             return owned;
         } finally {
             if (held.remove(object, Optional.empty())) {
                 abandoned.add(object);
+                recoverLater();
             }
         }
     }
@@ -161,26 +244,6 @@ public final class JdbcSharedStore implements SharedStore {
     }
 
     private record Loaded(Store store, ObjectFolder folder, OwnedObject owned) implements Ownership {
-        @Override
-        public boolean isCertain() {
-            return store.failure() == null && owned.isCertain();
-        }
-
-        @Override
-        public boolean confirm() {
-            try {
-                owned.confirm();
-            } catch (IOException e) {
-                if (store.failure() == null) {
-                    throw new StoreException(
-                            "The store in " + owned + " is unavailable: " + e.getMessage()
-                                    + ". It resumes by itself; try again later.",
-                            e);
-                }
-            }
-            return store.failure() == null;
-        }
-
         @Override
         public void recovered() {
             folder.dropPrefetched();
@@ -216,7 +279,10 @@ public final class JdbcSharedStore implements SharedStore {
 
     @Override
     public List<String> undelivered(String type, @Nullable String after, int limit) {
-        return call("list the outboxes of " + type, () -> rows.undelivered(name, type, after, limit));
+        return call("list the outboxes of " + type, () -> {
+            database.require(Table.OUTBOX);
+            return rows.undelivered(name, type, after, limit);
+        });
     }
 
     @Override
@@ -236,26 +302,26 @@ public final class JdbcSharedStore implements SharedStore {
     }
 
     private <T> T call(String action, IoThread.Task<T> task) {
+        return call(() -> action, task);
+    }
+
+    <T> T call(Supplier<String> action, IoThread.Task<T> task) {
         try {
             lease.checkAvailable();
             return task.run();
         } catch (IOException e) {
-            throw new StoreException("Cannot " + action + " in " + database + ": " + e.getMessage() + ".", e);
+            throw new StoreException("Cannot " + action.get() + " in " + database + ": " + e.getMessage() + ".", e);
         }
-    }
-
-    private boolean notifyHolder(ObjectName object) {
-        Optional<OwnedObject> owned = held.get(object);
-        if (owned != null) {
-            owned.ifPresent(each -> each.request().whenWanted().run());
-        }
-        return owned != null;
     }
 
     private void recoverLater() {
-        if ((outageReported.get() || !suspended.isEmpty() || !abandoned.isEmpty() || lease.term() > confirmedTerm)
+        if (!closed
+                && (outageReported.get()
+                        || !suspended.isEmpty()
+                        || !abandoned.isEmpty()
+                        || lease.term() > confirmedTerm)
                 && !recovering.getAndSet(true)) {
-            var unused = database.environment().scheduler().schedule(0, this::recover);
+            var unused = database.environment().scheduler().schedule(RECOVERY_PAUSE_NANOS, this::recover);
         }
     }
 
@@ -269,22 +335,22 @@ public final class JdbcSharedStore implements SharedStore {
             List.copyOf(abandoned).forEach(this::releaseAbandoned);
             long term = lease.term();
             if (term > confirmedTerm) {
-                held.values().forEach(each -> each.ifPresent(JdbcSharedStore::confirmIfPinned));
+                held.values().forEach(each -> each.ifPresent(JdbcSharedStore::confirm));
                 confirmedTerm = term;
             }
         } finally {
             recovering.set(false);
+            recoverLater();
         }
     }
 
-    /** An acquisition that begins after the row was read changes its version, so that this has no effect. */
+    /** The lock waits for an acquisition whose commit is still on its way. */
     private void releaseAbandoned(ObjectName object) {
         abandoned.remove(object);
         try {
             lease.checkAvailable();
-            database.execute((connection, again) -> {
-                rows.withdraw(connection, object);
-                ObjectRows.Row row = rows.find(connection, object);
+            database.transact((connection, again) -> {
+                ObjectRows.Row row = rows.lock(connection, object);
                 return row != null
                         && !held.containsKey(object)
                         && rows.release(connection, row.id(), row.version(), false) > 0;
@@ -294,12 +360,9 @@ public final class JdbcSharedStore implements SharedStore {
         }
     }
 
-    /** A movable object is confirmed by its next call. */
-    private static void confirmIfPinned(OwnedObject owned) {
+    private static void confirm(OwnedObject owned) {
         try {
-            if (!owned.request().movable()) {
-                owned.confirm();
-            }
+            owned.confirm();
         } catch (IOException reported) {
             // The object has failed, or is suspended.
         }
@@ -310,6 +373,7 @@ public final class JdbcSharedStore implements SharedStore {
         if (lease.outage() == null && !outageReported.getAndSet(true)) {
             database.environment().publish(StoreCode.DATABASE_UNAVAILABLE.at(this, why.getMessage()));
         }
+        recoverLater();
     }
 
     void resumed(OwnedObject owned) {
@@ -321,6 +385,7 @@ public final class JdbcSharedStore implements SharedStore {
         held.remove(object);
         if (!inDatabase) {
             abandoned.add(object);
+            recoverLater();
         }
         if (closesWithObject) {
             close();
@@ -360,7 +425,7 @@ public final class JdbcSharedStore implements SharedStore {
     public void close() {
         try (database;
                 lease) {
-            poller.close();
+            closed = true;
         }
     }
 

@@ -4,8 +4,8 @@ import dev.reknit.jdbc.folder.FileRow;
 import dev.reknit.jdbc.folder.JdbcFile;
 import dev.reknit.jdbc.folder.Pieces;
 import dev.reknit.jdbc.lease.JdbcLeaseStore;
+import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Durations;
-import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.lock.LeaseStore;
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.IoThread;
@@ -14,9 +14,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,57 +24,32 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of one object of a shared store, in the same rows as those of a {@link JdbcFolder}. One query loads all small
- * files, and all changes up to a sync commit as one transaction. Thread-safe.
+ * The files of one object of a shared store, in the same rows as those of a {@link dev.reknit.jdbc.folder.JdbcFolder}.
+ * Small files are in memory from the start, and all changes up to a sync commit together. Thread-safe.
  */
 public final class ObjectFolder implements RemoteFolder {
-    private static final int PREFETCHED_FILE_BYTES = 64 << 10;
+
     private static final int MAX_BUFFERED_BYTES = 1 << 20;
 
-    private final OwnedObject owned;
-    private final Pieces pieces;
+    private final FolderRows rows;
 
     /** Guards all mutable state, also that of the files. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Map<String, BufferedFile> files = new TreeMap<>();
-    private List<OwnedObject.Write> buffered = new ArrayList<>();
+    private List<FolderRows.Write> buffered = new ArrayList<>();
     private int bufferedBytes;
     private long lastFile;
 
-    ObjectFolder(OwnedObject owned) throws IOException {
-        this.owned = owned;
-        this.pieces = new Pieces(owned.id());
-        if (!owned.isNew()) {
-            owned.read((connection, again) -> load(connection));
-        }
-    }
-
-    private List<BufferedFile> load(Connection connection) throws SQLException {
-        files.clear();
-        return Sql.list(
-                connection,
-                "select f.file, f.name, f.size, p.position, p.data from reknit_file f left join reknit_piece p"
-                        + " on p.folder = f.folder and p.file = f.file and f.size <= " + PREFETCHED_FILE_BYTES
-                        + " where f.folder = ? order by p.number",
-                this::load,
-                owned.id());
-    }
-
-    private BufferedFile load(ResultSet row) throws SQLException {
-        BufferedFile file = files.get(row.getString(2));
-        if (file == null) {
-            file = new BufferedFile(row.getLong(1), row.getString(2), row.getLong(3));
-            file.saved = file.row();
-            file.prefetched = file.size <= PREFETCHED_FILE_BYTES ? new byte[(int) file.size] : null;
+    ObjectFolder(FolderRows rows, LoadedFiles loaded) {
+        this.rows = rows;
+        loaded.forEach((row, contents) -> {
+            BufferedFile file = new BufferedFile(row.number(), row.name(), row.size());
+            file.saved = row;
+            file.prefetched = contents;
             files.put(file.name, file);
             lastFile = Math.max(lastFile, file.number);
-        }
-        byte[] data = row.getBytes(5);
-        if (data != null && file.prefetched != null) {
-            Pieces.lay(data, row.getLong(4), file.prefetched);
-        }
-        return file;
+        });
     }
 
     void dropPrefetched() {
@@ -104,7 +76,7 @@ public final class ObjectFolder implements RemoteFolder {
 
     private void change(Change change) throws IOException {
         locked(() -> {
-            owned.checkNotFailed();
+            rows.checkNotFailed();
             change.run();
             return true;
         });
@@ -151,7 +123,7 @@ public final class ObjectFolder implements RemoteFolder {
         change(() -> {
             long file = existing(name).number;
             files.remove(name);
-            buffered.add((connection, folder, number) -> pieces.deleteFile(connection, file));
+            buffered.add((updates, folder, number) -> new Pieces(folder).deleteFile(updates, file));
         });
     }
 
@@ -164,48 +136,48 @@ public final class ObjectFolder implements RemoteFolder {
     public void sync() throws IOException {
         change(() -> {
             files.values().forEach(BufferedFile::saveRow);
-            List<OwnedObject.Write> writes = buffered;
+            List<FolderRows.Write> writes = buffered;
             buffered = new ArrayList<>();
             bufferedBytes = 0;
-            owned.commit(writes);
+            rows.submit(writes);
         });
     }
 
     @Override
     public @Nullable String outage() {
-        return owned.outage();
+        return rows.outage();
     }
 
     @Override
     public void onFailure(Consumer<IOException> listener) {
-        owned.onFailure(listener);
+        rows.onFailure(listener);
     }
 
     @Override
     public void failOnOutage() {
-        owned.failOnOutage();
+        rows.failOnOutage();
     }
 
     @Override
     public LeaseStore openLocks(Map<String, String> settings) {
         Duration length = Durations.lockLease(settings);
-        return new JdbcLeaseStore(owned.database().retain(), length);
+        return new JdbcLeaseStore(rows.database().retain(), length);
     }
 
     @Override
     public void close() throws IOException {
         try {
-            if (owned.isWritable()) {
+            if (rows.isWritable()) {
                 sync();
             }
         } finally {
-            owned.release(list().isEmpty());
+            rows.release(list().isEmpty());
         }
     }
 
     @Override
     public String toString() {
-        return owned.toString();
+        return rows.toString();
     }
 
     private final class BufferedFile implements DataFile {
@@ -236,8 +208,7 @@ public final class ObjectFolder implements RemoteFolder {
                 String sql = saved == null
                         ? "insert into reknit_file (name, size, folder, file) values (?, ?, ?, ?)"
                         : "update reknit_file set name = ?, size = ? where folder = ? and file = ?";
-                buffered.add((connection, folder, any) ->
-                        Sql.update(connection, sql, row.name(), row.size(), folder, number));
+                buffered.add((updates, folder, any) -> updates.add(sql, row.name(), row.size(), folder, number));
                 saved = row;
             }
         }
@@ -252,8 +223,8 @@ public final class ObjectFolder implements RemoteFolder {
         public void write(long position, ByteBuffer data) throws IOException {
             change(() -> {
                 checkExists();
-                prefetched = null;
                 long end = position + data.remaining();
+                updatePrefetched(position, data);
                 size = Math.max(size, end);
                 if (position >= written && JdbcFile.isZero(data)) {
                     data.position(data.limit());
@@ -261,12 +232,21 @@ public final class ObjectFolder implements RemoteFolder {
                 for (long at = position; data.hasRemaining(); at = end - data.remaining()) {
                     byte[] piece = new byte[Math.min(Pieces.MOST, data.remaining())];
                     data.get(piece);
-                    buffered.add(new OwnedObject.Piece(number, at, ByteBuffer.wrap(piece)));
+                    buffered.add(new FolderRows.Piece(number, at, ByteBuffer.wrap(piece)));
                     bufferedBytes += piece.length;
                     written = Math.max(written, end);
                     syncIfFull();
                 }
             });
+        }
+
+        /** A recovery may append to a file that it has yet to read. */
+        private void updatePrefetched(long position, ByteBuffer data) {
+            if (prefetched != null && position + data.remaining() <= prefetched.length) {
+                data.duplicate().get(prefetched, (int) position, data.remaining());
+            } else {
+                prefetched = null;
+            }
         }
 
         private void syncIfFull() throws IOException {
@@ -288,8 +268,7 @@ public final class ObjectFolder implements RemoteFolder {
                     into.put(prefetched, (int) position, length);
                 } else if (length > 0) {
                     sync();
-                    into.put(owned.<byte[]>read(
-                            (connection, again) -> pieces.read(connection, number, position, length)));
+                    into.put(rows.read(number, position, length));
                 }
                 return length;
             });
@@ -309,8 +288,10 @@ public final class ObjectFolder implements RemoteFolder {
         public void truncate(long bytes) throws IOException {
             change(() -> {
                 if (bytes < size) {
-                    buffered.add((connection, folder, any) -> pieces.cut(connection, number, bytes));
+                    Dialect dialect = rows.database().dialect();
+                    buffered.add((updates, folder, any) -> new Pieces(folder).cut(updates, dialect, number, bytes));
                     size = bytes;
+                    prefetched = null;
                 }
             });
         }

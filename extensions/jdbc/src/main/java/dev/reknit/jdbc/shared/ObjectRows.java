@@ -4,29 +4,36 @@ import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.folder.ObjectName;
 import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.Table;
 import dev.reknit.runtime.store.FolderLocator.Held;
 import dev.reknit.runtime.store.SharedStore.Member;
-import dev.reknit.runtime.store.SharedStore.Request;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of {@code reknit_object}, as one process sees them.
  *
- * <p>Each acquisition, write and release is conditional on the row's {@code version}, and raises it. That fences a former
- * owner, makes retries idempotent, and detects lost commits. The process that has waited longest is the {@code waiter},
- * and a release makes it the owner. {@code asked} repeats the owner while there is a waiter, so that an index finds the
- * requests for a process.
+ * <p>The {@code owner} of a row is {@link #EVERYBODY}, or the process that has constructed the object with {@code new}.
+ * Each acquisition, write and release of such a process is conditional on the row's {@code version}, and raises it. That
+ * fences a former owner, makes retries idempotent, and detects lost commits. The flag {@code outbox} marks an object that
+ * may have messages which {@link OutboxRows} does not list.
  *
- * @param self the name of this process's {@link ProcessLease}
+ * <p>Earlier versions of Reknit owned all objects, and passed a {@code movable} one to the {@code waiter} when they were
+ * {@code asked}.
+ *
+ * @param self the name of this process's {@link dev.reknit.jdbc.lease.ProcessLease}
  */
 public record ObjectRows(Database database, String self) {
-    static final String NOBODY = "";
+    /** The owner of the objects that calls lock. Its lease never expires, so earlier versions cannot take them. */
+    static final String EVERYBODY = "row locks";
 
     private static final String NO_WAITER = "asked = '', waiter = ''";
 
@@ -34,95 +41,67 @@ public record ObjectRows(Database database, String self) {
      * An object as it was read.
      *
      * @param id of its row in {@code reknit_lease}, and of its folder
-     * @param since when the waiter began to wait
      * @param lease of the owner; null if it has none
      */
-    record Row(
-            long id,
-            long version,
-            String owner,
-            boolean movable,
-            String waiter,
-            long since,
-            Leases.@Nullable Row lease) {}
-
-    /** An object of this process that another one waits for. */
-    record Wanted(ObjectName name, long id, long version) {}
+    record Row(long id, long version, String owner, boolean movable, Leases.@Nullable Row lease) {}
 
     @Nullable
     Row find(Connection connection, ObjectName name) throws SQLException {
         return Sql.first(
                 connection,
                 "select l.id, l.token, l.holder, l.process, l.expires, " + database.now()
-                        + ", o.id, o.version, o.owner, o.movable, o.waiter, o.since"
+                        + ", o.id, o.version, o.owner, o.movable"
                         + " from reknit_object o left join reknit_lease l on l.name = o.owner where o.name = ?",
                 row -> new Row(
                         row.getLong(7),
                         row.getLong(8),
                         row.getString(9),
                         row.getBoolean(10),
-                        row.getString(11),
-                        row.getLong(12),
                         row.getObject(1) == null ? null : Leases.row(row)),
                 (Object) name.bytes());
     }
 
-    static void insert(Connection connection, long id, ObjectName name, String owner, boolean movable, boolean outbox)
+    static void insert(Connection connection, long id, ObjectName name, String owner, boolean outbox)
             throws SQLException {
         Sql.update(
                 connection,
-                "insert into reknit_object (id, name, version, owner, movable, outbox) values (?, ?, 0, ?, ?, ?)",
+                "insert into reknit_object (id, name, version, owner, movable, outbox) values (?, ?, 0, ?, false, ?)",
                 id,
                 name.bytes(),
                 owner,
-                movable,
                 outbox);
     }
 
-    /** Takes an object, unless its row has changed. A request that was already made of this process stays. */
-    boolean take(Connection connection, Row row, Request request) throws SQLException {
+    /** Waits for the transactions that have locked an object, and returns its row. For use in a transaction. */
+    @Nullable
+    Row lock(Connection connection, ObjectName name) throws SQLException {
+        String sql = "select id from reknit_object where name = ? and "
+                + database.dialect().locking() + " is not null";
+        return Sql.number(connection, sql + " for update", (Object) name.bytes()) == 0 ? null : find(connection, name);
+    }
+
+    /** Gives an object another owner, unless its row has changed. */
+    boolean take(Connection connection, Row row, String owner, boolean hasOutbox) throws SQLException {
         return Sql.update(
                         connection,
-                        "update reknit_object set owner = ?, version = version + 1, movable = ?, outbox = ?"
-                                + (row.owner.equals(self) ? "" : ", " + NO_WAITER) + unchanged(),
-                        self,
-                        request.movable(),
-                        request.hasOutbox(),
+                        "update reknit_object set owner = ?, version = version + 1, movable = false, " + NO_WAITER
+                                + (hasOutbox ? ", outbox = true" : "") + unchanged(),
+                        owner,
                         row.id,
                         row.owner,
                         row.version)
                 == 1;
     }
 
-    /** Asks the owner for an object, unless another process has waited longer. */
-    void request(Connection connection, Row row, long since) throws SQLException {
-        if (row.waiter.equals(NOBODY) || row.since > since) {
-            Sql.update(
-                    connection,
-                    "update reknit_object set asked = owner, waiter = ?, since = ?"
-                            + " where id = ? and owner = ? and (waiter = '' or since > ?)",
-                    self,
-                    since,
-                    row.id,
-                    row.owner,
-                    since);
-        }
-    }
-
-    int withdraw(Connection connection, ObjectName name) throws SQLException {
-        return Sql.update(
+    /** Asks a process of an earlier version to hand an object over to {@link #EVERYBODY}, before any other waiter. */
+    void requestHandover(Connection connection, Row row) throws SQLException {
+        Sql.update(
                 connection,
-                "update reknit_object set " + NO_WAITER + " where name = ? and waiter = ?",
-                name.bytes(),
-                self);
-    }
-
-    List<Wanted> wanted() throws IOException {
-        return database.execute((connection, again) -> Sql.list(
-                connection,
-                "select name, id, version from reknit_object where asked = ?",
-                row -> new Wanted(ObjectName.of(row.getBytes(1)), row.getLong(2), row.getLong(3)),
-                self));
+                "update reknit_object set asked = owner, waiter = ?, since = 0 where id = ? and owner = ? and waiter <> ?",
+                EVERYBODY,
+                row.id,
+                row.owner,
+                EVERYBODY);
     }
 
     /** Returns the statement that begins a write. It takes the new version, the id, the owner and the old version. */
@@ -133,8 +112,10 @@ public record ObjectRows(Database database, String self) {
     int release(Connection connection, long id, long version, boolean drained) throws SQLException {
         return Sql.update(
                 connection,
-                "update reknit_object set owner = waiter, version = version + 1, movable = true, " + NO_WAITER
+                "update reknit_object set owner = ?, version = version + 1, since = ?, " + NO_WAITER
                         + (drained ? ", outbox = false" : "") + unchanged(),
+                EVERYBODY,
+                ThreadLocalRandom.current().nextLong(),
                 id,
                 self,
                 version);
@@ -148,6 +129,9 @@ public record ObjectRows(Database database, String self) {
         Sql.update(connection, "delete from reknit_piece where folder = ?", id);
         Sql.update(connection, "delete from reknit_file where folder = ?", id);
         Sql.update(connection, "delete from reknit_lease where id = ?", id);
+        if (Table.OUTBOX.exists(connection)) {
+            Sql.update(connection, "delete from reknit_outbox where id = ?", id);
+        }
         return true;
     }
 
@@ -186,22 +170,24 @@ public record ObjectRows(Database database, String self) {
     }
 
     private String isHeld() {
-        return "coalesce((select l.expires from reknit_lease l where l.name = o.owner), 0) > " + database.now();
+        return "coalesce((select l.expires from reknit_lease l where l.name = o.owner), 0) between " + database.now()
+                + " and " + (Leases.FENCED - 1);
     }
 
     List<String> keys(String store, String type, @Nullable String after, int limit) throws IOException {
         return page(exists("o.id"), store, type, after, limit);
     }
 
+    /** Returns the keys of the objects whose messages are due, or may be missing from {@code reknit_outbox}. */
     List<String> undelivered(String store, String type, @Nullable String after, int limit) throws IOException {
-        return page(
-                "o.outbox = true and not (" + isHeld() + ") and " + exists("o.id")
-                        + " and (select m.expires from reknit_lease m where m.id = o.id) not between " + database.now()
-                        + " and " + (Leases.FENCED - 1),
-                store,
-                type,
-                after,
-                limit);
+        String unlisted = "o.outbox = true and not (" + isHeld() + ") and " + exists("o.id")
+                + " and (select m.expires from reknit_lease m where m.id = o.id) not between " + database.now()
+                + " and " + (Leases.FENCED - 1);
+        String due = "o.owner = '" + EVERYBODY + "' and o.id in (select x.id from reknit_outbox x where "
+                + new OutboxRows(database, self).isDue() + ")";
+        Set<String> keys = new TreeSet<>(page(unlisted, store, type, after, limit));
+        keys.addAll(page(due, store, type, after, limit));
+        return keys.stream().limit(limit).toList();
     }
 
     private List<String> page(String condition, String store, String type, @Nullable String after, int limit)
@@ -224,7 +210,8 @@ public record ObjectRows(Database database, String self) {
         return database.execute((connection, again) -> Sql.list(
                 connection,
                 "select o.name, o.version, l.holder, l.expires from reknit_object o join reknit_lease l"
-                        + " on l.name = o.owner where l.expires > " + database.now() + " order by o.name",
+                        + " on l.name = o.owner where l.expires > " + database.now() + " and l.expires < "
+                        + Leases.FENCED + " order by o.name",
                 row -> new Held(
                         ObjectName.of(row.getBytes(1)).ofLease(),
                         row.getLong(2),

@@ -7,31 +7,28 @@ import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.lease.ProcessLease;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.Updates;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.RemoteFolder;
 import dev.reknit.runtime.store.SharedStore.Request;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ownership of one object of a shared store, through which all of its reads and writes go. It has the states of a
- * {@link WriteChain}, but no timer: the store {@linkplain #resume resumes} it after an outage. Thread-safe.
+ * The ownership of an object that was constructed with {@code new}, through which all of its reads and writes go. It has
+ * the states of a {@link dev.reknit.jdbc.folder.WriteChain}, but no timer: the store {@linkplain #resume resumes} it after
+ * an outage. Thread-safe.
  */
-final class OwnedObject {
-    /** Bounds stale reads after a failover that has lost the acquisition, but not the lease. */
-    private static final long CONFIRM_NANOS = TimeUnit.MINUTES.toNanos(1);
-
+final class OwnedObject implements FolderRows {
     private final JdbcSharedStore store;
     private final ObjectRows rows;
     private final Database database;
@@ -47,25 +44,10 @@ final class OwnedObject {
 
     private long version;
     private volatile long confirmedTerm;
-    private volatile long confirmedNanos;
     private volatile @Nullable IOException outage;
     private volatile boolean resumes = true;
     private volatile boolean drained;
     private volatile boolean closed;
-
-    /** A part of a transaction. */
-    @FunctionalInterface
-    interface Write {
-        /** @param number higher than that of all earlier writes to the folder */
-        void apply(Connection connection, long folder, long number) throws SQLException;
-    }
-
-    record Piece(long file, long position, ByteBuffer data) implements Write {
-        @Override
-        public void apply(Connection connection, long folder, long number) throws SQLException {
-            new Pieces(folder).insert(connection, file, position, number, data.array());
-        }
-    }
 
     OwnedObject(JdbcSharedStore store, ObjectName name, Request request, Acquisition.Acquired acquired) {
         this.store = store;
@@ -77,11 +59,12 @@ final class OwnedObject {
         this.id = acquired.id();
         this.version = acquired.version();
         this.confirmedTerm = acquired.term();
-        this.confirmedNanos = database.environment().clock().nanoTime();
     }
 
-    long id() {
-        return id;
+    ObjectFolder load() throws IOException {
+        return new ObjectFolder(
+                this,
+                isNew() ? new LoadedFiles() : read((connection, again) -> LoadedFiles.of(connection, id, sql -> sql)));
     }
 
     /** Returns whether this acquisition has created the object, and nothing is written yet. */
@@ -89,36 +72,27 @@ final class OwnedObject {
         return version == 0;
     }
 
-    boolean isWritable() {
+    @Override
+    public boolean isWritable() {
         return !closed && !failure.isDone() && outage == null && lease.outage() == null;
     }
 
-    Request request() {
-        return request;
-    }
-
-    Database database() {
+    @Override
+    public Database database() {
         return database;
-    }
-
-    boolean isCertain() {
-        long term = lease.term();
-        return term != ProcessLease.EXPIRED
-                && term == confirmedTerm
-                && database.environment().clock().nanoTime() - confirmedNanos < CONFIRM_NANOS;
     }
 
     /** Raises the version, which defeats a process that has seen the lease expired and is about to take the object. */
     void confirm() throws IOException {
         checkAvailable();
-        lease.renewedTerm();
-        if (!isCertain()) {
-            commit(List.of((connection, folder, number) -> {}));
+        if (lease.renewedTerm() != confirmedTerm) {
+            submit(List.of((updates, folder, number) -> {}));
         }
     }
 
     /** Commits a transaction. If that fails with an outage, it stays queued. */
-    void commit(List<Write> writes) throws IOException {
+    @Override
+    public void submit(List<Write> writes) throws IOException {
         lock.lock();
         try {
             if (!writes.isEmpty()) {
@@ -157,7 +131,7 @@ final class OwnedObject {
             long next = version + writes.size();
             if (send(writes, next)) {
                 confirmedTerm = term;
-                confirmedNanos = database.environment().clock().nanoTime();
+
             } else {
                 database.execute(
                         (connection, again) -> verify(connection, next)); // An earlier attempt may have committed.
@@ -179,9 +153,9 @@ final class OwnedObject {
                             id,
                             rows.self(),
                             version,
-                            piece.file,
-                            piece.position,
-                            piece.data.array())
+                            piece.file(),
+                            piece.position(),
+                            piece.data().array())
                     == 1);
         }
         return database.transact((connection, again) -> {
@@ -189,14 +163,19 @@ final class OwnedObject {
                 return false;
             }
             for (int i = 0; i < writes.size(); i++) {
-                writes.get(i).apply(connection, id, version + i + 1);
+                writes.get(i).addTo(Updates.on(connection), id, version + i + 1);
             }
             return true;
         });
     }
 
+    @Override
+    public byte[] read(long file, long position, int length) throws IOException {
+        return read((connection, again) -> new Pieces(id).read(connection, file, position, length));
+    }
+
     /** Reads, and then checks that no row was lost or deleted by another owner, which would read as zeros. */
-    <T> T read(Database.Work<T> work) throws IOException {
+    private <T> T read(Database.Work<T> work) throws IOException {
         checkAvailable();
         lock.lock();
         try {
@@ -224,7 +203,9 @@ final class OwnedObject {
                     StoreCode.DATABASE_WRITES_LOST.at(this));
         }
         Leases.Row other = row == null ? null : row.lease();
-        String holder = other == null ? "another process" : other.holder().words();
+        String holder = other == null || other.expires() == Leases.FENCED
+                ? "another process"
+                : other.holder().words();
         throw fail(
                 new IOException("the object was taken over by " + holder
                         + ", when the lease of this process had expired. Load it again, or raise the lease"),
@@ -262,7 +243,8 @@ final class OwnedObject {
         }
     }
 
-    void checkNotFailed() throws IOException {
+    @Override
+    public void checkNotFailed() throws IOException {
         if (failure.isDone()) {
             throw new IOException(failure.join().getMessage(), failure.join().getCause());
         }
@@ -271,17 +253,19 @@ final class OwnedObject {
         }
     }
 
-    @Nullable
-    String outage() {
+    @Override
+    public @Nullable String outage() {
         IOException why = outage != null ? outage : lease.outage();
         return why == null || !resumes || failure.isDone() ? null : why.getMessage();
     }
 
-    void onFailure(Consumer<IOException> listener) {
+    @Override
+    public void onFailure(Consumer<IOException> listener) {
         var unused = failure.thenAccept(listener);
     }
 
-    void failOnOutage() {
+    @Override
+    public void failOnOutage() {
         resumes = false;
     }
 
@@ -309,7 +293,8 @@ final class OwnedObject {
      *
      * @param isEmpty whether nothing of it was saved, so that no row is to remain
      */
-    void release(boolean isEmpty) throws IOException {
+    @Override
+    public void release(boolean isEmpty) throws IOException {
         lock.lock();
         try {
             if (!closed) {
@@ -332,12 +317,7 @@ final class OwnedObject {
 
     private void releaseRow(boolean isEmpty) throws IOException {
         if (isEmpty) {
-            database.transact((connection, again) -> {
-                ObjectRows.Row row = rows.find(connection, name);
-                return row != null && row.waiter().equals(ObjectRows.NOBODY)
-                        ? rows.delete(connection, id, version)
-                        : rows.release(connection, id, version, true) > 0;
-            });
+            database.transact((connection, again) -> rows.delete(connection, id, version));
         } else if (drained || !store.isClosing()) {
             database.execute((connection, again) -> rows.release(connection, id, version, drained));
         }

@@ -6,7 +6,9 @@ import dev.reknit.jdbc.folder.ObjectName;
 import dev.reknit.jdbc.folder.SharedMarker;
 import dev.reknit.jdbc.lease.Holder;
 import dev.reknit.jdbc.lease.Leases;
+import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.SqlAdvice;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,12 +17,15 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Migrates a shared store from the layout with a lease per object, and fences the processes that use that layout.
+ * Migrates a shared store from the layouts of earlier versions, and fences the processes that use them. The first layout
+ * had a lease per object; in the second, a process owned each object that it used.
  *
  * <ol>
  *   <li>Opening marks the store, which keeps such processes from starting.
- *   <li>Opening lists the objects in {@code reknit_object}, as {@link #UNMIGRATED}. Running processes still use them.
- *   <li>The first acquisition of an object waits until its old lease is free, and takes that for good.
+ *   <li>Opening lists the objects of the first layout in {@code reknit_object}, as {@link #UNMIGRATED}. Running processes
+ *       still use them.
+ *   <li>The first use of an object waits until its old lease is free, and takes that for good. It also waits until the
+ *       owner has handed it over, and gives it to {@link ObjectRows#EVERYBODY}.
  * </ol>
  *
  * <p>Each step is a transaction that can be repeated, and no data is copied. A new object gets a fenced lease too, or a
@@ -47,8 +52,36 @@ record SharedMigration(Database database, String store) {
                         folder,
                         SharedMarker.MARKER);
             }
-            return files.isEmpty() || files.contains(SharedMarker.MARKER);
+            if (files.contains(SharedMarker.FORMER_MARKER)) {
+                Sql.update(
+                        connection,
+                        "update reknit_file set name = ?" + SharedMarker.OF_STORE + durably(),
+                        SharedMarker.MARKER,
+                        JdbcFolder.prefixed(store));
+            } else if (!files.isEmpty() && !files.contains(SharedMarker.MARKER)) {
+                return false;
+            }
+            if (new Leases(database).find(connection, ObjectRows.EVERYBODY) == null) {
+                insertFenced(connection, ObjectRows.EVERYBODY, "a newer version of Reknit");
+            }
+            return true;
         });
+    }
+
+    /** Inserts a lease that never expires; false if another process has just done so. */
+    private boolean insertFenced(Connection connection, String name, String holder) throws SQLException {
+        boolean isPostgres = database.dialect() == Dialect.POSTGRESQL;
+        String sql = "insert into reknit_lease (name, token, holder, process, expires) values (?, 1, ?, '', ?)";
+        try {
+            return Sql.update(
+                            connection, isPostgres ? sql + " on conflict do nothing" : sql, name, holder, Leases.FENCED)
+                    == 1;
+        } catch (SQLException e) {
+            if (isPostgres || !SqlAdvice.isDuplicateKey(e)) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /** Lists the objects that are missing from {@code reknit_object}. */
@@ -93,7 +126,7 @@ record SharedMigration(Database database, String store) {
             // An older process may have deleted or renamed an object after it was listed.
             Sql.update(connection, "delete from reknit_object where id = ? and owner = ?", lease.id(), UNMIGRATED);
             unlist(connection, name);
-            ObjectRows.insert(connection, lease.id(), name, UNMIGRATED, false, true);
+            ObjectRows.insert(connection, lease.id(), name, UNMIGRATED, true);
         }
         return lease != null;
     }
@@ -106,14 +139,12 @@ record SharedMigration(Database database, String store) {
                 UNMIGRATED);
     }
 
-    /** Inserts the fenced lease of a new object, and returns its id. */
+    /** Inserts the fenced lease of a new object, and returns its id; 0 if another process was faster. */
     long reserve(Connection connection, ObjectName name) throws SQLException {
         new Leases(database).checkLength(name.ofLease());
-        Sql.update(
-                connection,
-                "insert into reknit_lease (name, token, holder, process, expires) values (?, 1, '', '', ?)",
-                name.ofLease(),
-                Leases.FENCED);
+        if (!insertFenced(connection, name.ofLease(), "")) {
+            return 0;
+        }
         return Sql.number(connection, "select id from reknit_lease where name = ?" + durably(), name.ofLease());
     }
 

@@ -14,6 +14,9 @@ public enum Dialect {
 
     H2;
 
+    private static final String DURABLE = "case current_setting('synchronous_commit') when 'remote_apply' then ''"
+            + " else set_config('synchronous_commit', 'on', true) end";
+
     /** @throws SQLException if the database is not supported */
     public static Dialect of(Connection connection) throws SQLException {
         String product = connection.getMetaData().getDatabaseProductName();
@@ -49,9 +52,18 @@ public enum Dialect {
     public String locking() {
         return this != POSTGRESQL
                 ? "0"
-                : "(set_config('idle_in_transaction_session_timeout', '2000', true)"
-                        + " || case current_setting('synchronous_commit') when 'remote_apply' then ''"
-                        + " else set_config('synchronous_commit', 'on', true) end)";
+                : "(set_config('idle_in_transaction_session_timeout', '2000', true) || " + DURABLE + ")";
+    }
+
+    /**
+     * As {@link #locking}, for a transaction that stays open while the application runs. A shorter limit of the session
+     * stays in force, unless Reknit keeps the transaction alive itself.
+     */
+    public String lockingFor(long idleMillis, boolean isKeptAlive) {
+        String limit = "set_config('idle_in_transaction_session_timeout', '" + idleMillis + "', true)";
+        String unlessShorter = "case when cast(current_setting('idle_in_transaction_session_timeout') as interval)"
+                + " between '1 ms' and '" + idleMillis + " ms' then '' else " + limit + " end";
+        return this != POSTGRESQL ? "0" : "(" + (isKeptAlive ? limit : unlessShorter) + " || " + DURABLE + ")";
     }
 
     /** Sets or restores the same idle limit in MySQL, where it belongs to the session. */

@@ -64,6 +64,25 @@ public final class SqlAdvice {
         return state(failure).equals("23505") || failure.getErrorCode() == DUPLICATE_KEY_IN_MYSQL;
     }
 
+    /** Returns whether another session has just created the same row or table, which is no fault. */
+    public static boolean isLostRace(SQLException failure) {
+        return isDuplicateKey(failure)
+                || state(failure).equals("42710")
+                || state(failure).equals("42P07");
+    }
+
+    /** Returns whether the database has ended a statement that waited for a lock, as its timeout demands. */
+    public static boolean isLockTimeout(SQLException failure) {
+        return Set.of("55P03", "57014", "70100", "HYT00").contains(state(failure))
+                || failure.getErrorCode() == LOCK_TIMEOUT_IN_MYSQL
+                || failure.getClass().getSimpleName().equals("MySQLTimeoutException");
+    }
+
+    /** Returns whether the database has chosen this transaction as the victim of a deadlock. */
+    public static boolean isDeadlock(SQLException failure, Dialect dialect) {
+        return state(failure).equals(dialect == Dialect.POSTGRESQL ? "40P01" : "40001") && !isLockTimeout(failure);
+    }
+
     /** Whether the statement was at fault, and not the connection or the server that it leads to. */
     public static boolean leavesConnectionUsable(SQLException failure) {
         return isDuplicateKey(failure)

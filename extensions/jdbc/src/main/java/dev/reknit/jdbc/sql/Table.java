@@ -15,6 +15,7 @@ public enum Table {
     FILE,
     PIECE,
     OBJECT,
+    OUTBOX,
     DECISION,
     QUORUM,
     RUN_STORE,

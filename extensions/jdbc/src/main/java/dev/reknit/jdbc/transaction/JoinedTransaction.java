@@ -41,6 +41,9 @@ public final class JoinedTransaction extends DecidingTransaction {
     /** Whether the application has committed inside an atomic method that is still running. */
     private boolean isToCommit;
 
+    /** Whether a shared store writes its objects in it. */
+    boolean hasStoreWrites;
+
     private boolean over;
 
     JoinedTransaction(TransactionSource source, JoinedConnection owner, Connection connection) throws SQLException {
@@ -82,7 +85,7 @@ public final class JoinedTransaction extends DecidingTransaction {
 
     @Override
     boolean mayHaveWritten() throws SQLException {
-        return updates > 0 || (statements > 0 && owner.ask() != WriteProbe.Answer.ONLY_READ);
+        return updates > 0 || hasStoreWrites || (statements > 0 && owner.ask() != WriteProbe.Answer.ONLY_READ);
     }
 
     void atEnd(Runnable task) {

@@ -22,7 +22,7 @@ public abstract class SharedCosts {
     private final JdbcTemplate sql = new JdbcTemplate(database);
     private final SharedNode node = new SharedNode(database).pause();
 
-    /** Commits count as statements. */
+    /** Counts round trips, also those of commits. */
     private record Cost(int statements, long bytesRead) {}
 
     protected abstract DataSource newDatabase();
@@ -47,9 +47,21 @@ public abstract class SharedCosts {
         copyTemplate(SMALL + 1, 10 * SMALL);
         System.out.println("With " + SMALL + " and " + 10 * SMALL + " objects: " + small);
         assertThat(costs("b")).isEqualTo(small);
-        assertThat(small.get("load").statements).isEqualTo(4);
-        assertThat(small.get("call")).isEqualTo(new Cost(1, 0));
-        assertThat(small.get("read")).isEqualTo(new Cost(0, 0));
+        assertThat(small.get("load").statements).isEqualTo(1);
+        assertThat(small.get("call")).isEqualTo(new Cost(2, 0));
+        assertThat(small.get("read")).isEqualTo(new Cost(1, 0));
+        assertThat(small.get("transfer")).isEqualTo(new Cost(3, 0));
+    }
+
+    @Test
+    void requestsAfterAChangeByAnotherProcess_needOneLoad() {
+        try (SharedNode other = new SharedNode(database).pause()) {
+            node.get("ann").add(1);
+            other.get("ann").add(1);
+            assertThat(cost(() -> node.get("ann").size()).statements).isEqualTo(1);
+            other.get("ann").add(1);
+            assertThat(cost(() -> node.get("ann").add(1)).statements).isEqualTo(3);
+        }
     }
 
     private Map<String, Cost> costs(String key) {
@@ -59,7 +71,12 @@ public abstract class SharedCosts {
         costs.put("call", cost(() -> node.get(key).add(1)));
         Checkpoints.release(node.get(key));
         costs.put("load", cost(() -> node.get(key)));
-        costs.put("read", cost(() -> node.get(key).amounts()));
+        costs.put("read", cost(() -> node.get(key).size()));
+        node.get("partner").add(1);
+        costs.put("transfer", cost(() -> {
+            node.transfer(key, "partner", () -> {});
+            return true;
+        }));
         costs.put("miss", cost(() -> Checkpoints.find(SharedNode.WALLET, "nobody")));
         costs.put("page", cost(() -> Checkpoints.keys(SharedNode.WALLET, "template", 100)));
         costs.put("remove", cost(() -> Checkpoints.remove(SharedNode.WALLET, key)));
@@ -73,7 +90,7 @@ public abstract class SharedCosts {
         sql.update("insert into reknit_lease select n, name || n, token, holder, process, expires from reknit_lease"
                 + each + "id = " + id);
         sql.update(
-                "insert into reknit_object select n, name || n::text::bytea, version, '', movable, outbox from reknit_object"
+                "insert into reknit_object select n, name || n::text::bytea, version, owner, movable, outbox from reknit_object"
                         + each + "id = " + id);
         sql.update("insert into reknit_file select n, file, name, size from reknit_file" + each + "folder = " + id);
         sql.update("insert into reknit_piece select n, file, position, number, data from reknit_piece" + each
@@ -81,7 +98,7 @@ public abstract class SharedCosts {
     }
 
     @Test
-    void liveObjects_shareOneLease_andHaveNoThreads() {
+    void liveObjects_haveNoThreads_andNoOwner() {
         int objects = SMALL / 5;
         int before = Thread.activeCount();
         List<Wallet> live = IntStream.range(0, objects)
@@ -89,8 +106,8 @@ public abstract class SharedCosts {
                 .toList();
         live.forEach(each -> each.add(1));
         assertThat(Thread.activeCount() - before).isLessThan(50);
-        assertThat(sql.queryForObject("select count(distinct owner) from reknit_object", Integer.class))
-                .isOne();
+        assertThat(sql.queryForObject("select count(*) from reknit_object where owner like 'process%'", Integer.class))
+                .isZero();
     }
 
     @Test

@@ -7,6 +7,8 @@ import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.Outbox;
+import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.Severity;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.Clock;
@@ -15,6 +17,7 @@ import dev.reknit.runtime.time.Scheduler.Cancellable;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.testkit.RecordedEvents;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -86,6 +89,25 @@ public final class SharedNode implements Clock, Scheduler, AutoCloseable {
         }
     }
 
+    /** Moves 1 between two wallets in an atomic call, which also runs a task. */
+    void transfer(String from, String to, Runnable also) {
+        call(() -> {
+            get(from).atomicallyWith(get(to), () -> {
+                get(from).add(-1);
+                get(to).add(1);
+                also.run();
+            });
+            return true;
+        });
+    }
+
+    /** Returns the events that are logged as warnings or errors. */
+    List<Event> warnings() {
+        return events.all().stream()
+                .filter(each -> each.severity() == Severity.WARN || each.severity() == Severity.ERROR)
+                .toList();
+    }
+
     SharedNode deliveringTo(Outbox.Handler<String> handler) {
         return call(() -> register(MAILBOX, handler));
     }
@@ -93,6 +115,10 @@ public final class SharedNode implements Clock, Scheduler, AutoCloseable {
     private <T> SharedNode register(Class<T> type, Outbox.Handler<String> handler) {
         Checkpoints.register(type, (String key) -> construct(type, key, handler));
         return this;
+    }
+
+    Wallet.Sender constructMailbox(String key, Outbox.Handler<String> handler) {
+        return (Wallet.Sender) call(() -> construct(MAILBOX, key, handler));
     }
 
     Wallet.Sender mailbox(String key) {

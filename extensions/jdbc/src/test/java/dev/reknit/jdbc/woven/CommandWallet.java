@@ -16,6 +16,7 @@ public class CommandWallet implements Wallet {
 
     private final List<Long> amounts = new ArrayList<>();
     private long sum;
+    private int size;
 
     public CommandWallet(String key) {
         this.key = key;
@@ -25,13 +26,20 @@ public class CommandWallet implements Wallet {
     @Journaled
     public long add(long amount) {
         amounts.add(amount);
+        size++;
         return sum += amount;
     }
 
     @Override
     public void addUnjournaled(long amount) {
         amounts.add(amount);
+        size++;
         sum += amount;
+    }
+
+    @Override
+    public int size() {
+        return size;
     }
 
     @Override

@@ -18,6 +18,7 @@ public class EffectWallet implements Wallet.Rich {
 
     private final List<Long> amounts = new ArrayList<>();
     private long sum;
+    private int size;
     private EffectWallet linked;
     private transient Long cachedSum;
 
@@ -29,6 +30,7 @@ public class EffectWallet implements Wallet.Rich {
     @Journaled
     public long add(long amount) {
         amounts.add(amount);
+        size++;
         cachedSum = null;
         return sum += amount;
     }
@@ -36,7 +38,13 @@ public class EffectWallet implements Wallet.Rich {
     @Override
     public void addUnjournaled(long amount) {
         amounts.add(amount);
+        size++;
         sum += amount;
+    }
+
+    @Override
+    public int size() {
+        return size;
     }
 
     @Override
@@ -67,6 +75,13 @@ public class EffectWallet implements Wallet.Rich {
     @Override
     public long reading(LongSupplier body) {
         return body.getAsLong() + sum;
+    }
+
+    @Override
+    public void changing(Runnable body) {
+        amounts.add(0L);
+        size++;
+        body.run();
     }
 
     @Override

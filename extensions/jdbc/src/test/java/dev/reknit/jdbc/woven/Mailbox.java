@@ -5,8 +5,9 @@ import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.jdbc.Wallet;
 import dev.reknit.runtime.durable.Outbox;
+import java.util.List;
 
-/** Sends messages through an outbox. */
+/** Sends messages through an outbox, with two attempts if its key begins with "limited". */
 @Checkpointed
 public class Mailbox implements Wallet.Sender {
     @Key
@@ -16,7 +17,7 @@ public class Mailbox implements Wallet.Sender {
 
     public Mailbox(String key, Outbox.Handler<String> handler) {
         this.key = key;
-        this.outbox = new Outbox<>(handler);
+        this.outbox = key.startsWith("limited") ? new Outbox<>(handler, 2) : new Outbox<>(handler);
     }
 
     @Override
@@ -28,5 +29,10 @@ public class Mailbox implements Wallet.Sender {
     @Override
     public int pending() {
         return outbox.size();
+    }
+
+    @Override
+    public List<String> deadLetters() {
+        return outbox.deadLetters().stream().map(Outbox.DeadLetter::message).toList();
     }
 }

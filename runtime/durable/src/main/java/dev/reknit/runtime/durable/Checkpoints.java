@@ -178,8 +178,7 @@ public final class Checkpoints {
         if (replicated != null) {
             return CompletableFuture.runAsync(replicated.store()::save);
         }
-        return MovableObject.whileHere(
-                object, () -> durable(object).checkpointer().request(CheckpointReason.ASKED, true));
+        return durable(object).checkpointer().request(CheckpointReason.ASKED, true);
     }
 
     /**
@@ -314,10 +313,12 @@ public final class Checkpoints {
         }
         DurableObject durable = durable(object);
         CheckpointWriter.checkOutsideCalls();
-        boolean unused = MovableObject.whileHere(object, () -> {
-            durable(object).release(object);
-            return true;
-        });
+        MovableObject movable = MovableObject.of(object);
+        if (movable != null) {
+            movable.release();
+        } else {
+            durable.release(object);
+        }
         Durables.of(durable.store().environment()).released(durable.context());
     }
 

@@ -3,11 +3,11 @@ package dev.reknit.runtime.durable;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
+import dev.reknit.runtime.durable.shared.SharedObject;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.StoreException;
@@ -48,6 +48,9 @@ public final class Delivery<T> {
     private final Environment environment;
     private final ThreadPoolExecutor thread;
 
+    /** Does the work instead if the object is shared; null otherwise. It outlasts the reloads of the object. */
+    private final @Nullable SharedDelivery<T> shared;
+
     /** Whether the thread is to look for messages: one that is added while it finds none is not forgotten. */
     private final AtomicBoolean due = new AtomicBoolean();
 
@@ -70,6 +73,12 @@ public final class Delivery<T> {
         this.thread = new ThreadPoolExecutor(
                 1, 1, idleMillis, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> thread(self, task));
         thread.allowCoreThreadTimeOut(true);
+        Delivery<T> earlier = outbox.delivery();
+        this.shared = !(owner.lock().residence() instanceof SharedObject object)
+                ? null
+                : earlier != null && earlier.shared != null
+                        ? earlier.shared
+                        : new SharedDelivery<>(outbox, object, owner, field);
     }
 
     /** Returns the deliveries of an object's outboxes; none unless the object is ready. */
@@ -100,12 +109,24 @@ public final class Delivery<T> {
 
     /** Starts delivering, unless a delay is running. */
     public void begin() {
-        if (!paused && !due.getAndSet(true)) {
+        if (shared != null) {
+            shared.begin();
+        } else if (!paused && !due.getAndSet(true)) {
             thread.execute(this::run);
         }
     }
 
+    /** Delivers the due messages of a shared object. Any other starts when it is loaded. */
+    public void resume() {
+        if (shared != null) {
+            shared.resume();
+        }
+    }
+
     <R> R locked(Supplier<R> read) {
+        if (shared != null) {
+            return shared.read(read);
+        }
         owner.lock().lock();
         try {
             return read.get();
@@ -121,6 +142,10 @@ public final class Delivery<T> {
 
     /** Returns when all messages are delivered, the handler has thrown, or it has taken too long. An interrupt ends the waiting, and is kept. */
     public void await() {
+        if (shared != null) {
+            shared.await(TimeUnit.SECONDS.toMillis(LONGEST_WAIT_SECONDS));
+            return;
+        }
         if (outbox.size() == 0 || Thread.currentThread() == worker) {
             return;
         }
@@ -165,24 +190,12 @@ public final class Delivery<T> {
         }
     }
 
-    /** Keeps a movable object here meanwhile, or the next process would deliver the same message. */
     private boolean deliverNext() {
-        MovableObject movable = MovableObject.of(owner.lock());
-        if (movable != null) {
-            movable.pin();
-        }
-        try {
-            T next = next();
-            if (next == null || (movable != null && !movable.isHere())) {
-                return false;
-            }
+        T next = next();
+        if (next != null) {
             deliver(next);
-            return true;
-        } finally {
-            if (movable != null) {
-                movable.unpin();
-            }
         }
+        return next != null;
     }
 
     private void pause(long nanos) {
@@ -195,17 +208,6 @@ public final class Delivery<T> {
 
     /** Outwaits long atomic calls, because a delivery that is not recorded is repeated. */
     private void record(Runnable outcome) {
-        if (owner.isMovable()) {
-            // After a takeover and a reload, another message may be the next one.
-            boolean unused = locked(() -> {
-                DurableObject current = DurableObject.of(self);
-                if (current != null && current.context() == owner) {
-                    outcome.run();
-                }
-                return true;
-            });
-            return;
-        }
         while (true) {
             try {
                 outcome.run();
@@ -259,7 +261,7 @@ public final class Delivery<T> {
         int attempts = ++failures;
         if (attempts >= outbox.maxAttempts()) {
             String id = UUID.randomUUID().toString();
-            String reason = String.format("%.1000s", failure);
+            String reason = describe(failure);
             failures = 0;
             record(() -> Delivered.dead(self, field, id, reason));
             owner.store().report(StoreCode.OUTBOX_DEAD_LETTER, owner, field, id, attempts, failure);
@@ -268,9 +270,18 @@ public final class Delivery<T> {
         if (outbox.hasAttemptLimit()) {
             record(() -> Delivered.failed(self, field));
         }
-        long delay = Math.min(LONGEST_DELAY_NANOS, FIRST_DELAY_NANOS << Math.min(attempts - 1, 10));
+        long delay = backoffNanos(attempts);
         pause(delay);
         environment.publish(new StoreEvent.Undelivered(
                 owner.toString(), owner.store().toString(), field, attempts, delay, failure));
+    }
+
+    static long backoffNanos(int failures) {
+        return Math.min(LONGEST_DELAY_NANOS, FIRST_DELAY_NANOS << Math.min(failures - 1, 10));
+    }
+
+    /** Returns the text of a failure for a dead letter. */
+    static String describe(Throwable failure) {
+        return String.format("%.1000s", failure);
     }
 }

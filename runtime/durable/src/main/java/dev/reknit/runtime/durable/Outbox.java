@@ -292,7 +292,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
     public void open(DurableObject owner, Object self, String field) {
         Delivery<T> opened = new Delivery<>(this, owner.context(), self, field);
         delivery = opened;
-        if (!messages.isEmpty()) {
+        if (!messages.isEmpty() && !owner.context().isMovable()) {
             opened.begin();
         }
     }

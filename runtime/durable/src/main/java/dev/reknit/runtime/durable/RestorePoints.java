@@ -52,7 +52,7 @@ public final class RestorePoints {
 
     /** Writes a checkpoint, as {@link Checkpoints#checkpoint} does. */
     public static RestorePoint create(Object object) {
-        return MovableObject.whileHere(object, () -> {
+        return MovableObject.whileLocked(object, () -> {
             DurableObject durable = durable(object);
             Checkpoints.checkpoint(object);
             return point(
@@ -62,7 +62,7 @@ public final class RestorePoints {
 
     /** Returns the retained checkpoints of an object, newest first. */
     public static List<RestorePoint> of(Object object) {
-        return MovableObject.whileHere(object, () -> {
+        return MovableObject.whileLocked(object, () -> {
             DurableObject durable = durable(object);
             return durable.store().checkpointIndex().of(durable.identity()).stream()
                     .map(RestorePoints::point)
@@ -81,7 +81,7 @@ public final class RestorePoints {
      *     changed; or if the store fails, as for a journaled call
      */
     public static Restored restore(Object object, RestorePoint point) {
-        return MovableObject.whileHere(object, () -> restore(object, new Moment(point.time(), point.position())));
+        return MovableObject.whileLocked(object, () -> restore(object, new Moment(point.time(), point.position())));
     }
 
     /**
@@ -90,7 +90,7 @@ public final class RestorePoints {
      * @throws StoreException as {@link #restore(Object, RestorePoint)}
      */
     public static Restored restore(Object object, Instant time) {
-        return MovableObject.whileHere(object, () -> restore(object, new Moment(time, Long.MAX_VALUE)));
+        return MovableObject.whileLocked(object, () -> restore(object, new Moment(time, Long.MAX_VALUE)));
     }
 
     private static Restored restore(Object object, Moment moment) {

@@ -274,17 +274,16 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     private void enterMovable(Residence movable, Object object, Site site) {
-        movable.awaitHandover();
-        if (!tryLock()) {
-            new LockWait(this, object, site).enter();
-        }
-        if (isHeldByCurrentThread()) {
-            try {
-                movable.acquire();
-            } catch (Throwable failure) {
-                leave(0);
-                throw failure;
-            }
+        HeldLocks unit = HeldLocks.current();
+        try {
+            movable.enter(unit == null ? -1 : unit.limitNanos(), () -> {
+                if (!tryLock()) {
+                    new LockWait(this, object, site).enter();
+                }
+            });
+        } catch (Throwable failure) {
+            leave(0);
+            throw failure;
         }
     }
 
@@ -399,7 +398,8 @@ public final class InstanceLock extends ReentrantLock {
         if (heldBefore == 0 && holder != null && isHeldByCurrentThread()) {
             holder(null);
         }
-        while (getHoldCount() > heldBefore) {
+        int kept = heldBefore == 0 && residence != null && residence.isRetained() ? 1 : heldBefore;
+        while (getHoldCount() > kept) {
             unlock();
         }
     }

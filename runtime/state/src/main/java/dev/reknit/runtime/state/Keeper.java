@@ -308,6 +308,18 @@ public abstract class Keeper {
         ALL.computeIfPresent(id, (any, known) -> known.refersTo(this) ? null : known);
     }
 
+    /** Retires this keeper, and runs a task that gives its objects a new state. Those writes are no lost changes. */
+    public final void retireAndRefill(Runnable refill) {
+        retire();
+        Boolean before = Orphans.REFILLING.get();
+        Orphans.REFILLING.set(true);
+        try {
+            refill.run();
+        } finally {
+            Orphans.REFILLING.set(before);
+        }
+    }
+
     // ---- notifications
 
     /** Reports a write to a watched object outside a scope. Called by the writer, after the write. */

@@ -70,6 +70,8 @@ final class LockWait {
     void enter() {
         if (unit != null) {
             enter(unit);
+        } else if (lock.residence() != null) {
+            await(owner -> false); // Only the holder of the lock commits the changes of a shared object.
         } else if (!hasMonitor || !UndoLog.isThreadIn(lock)) {
             await(this::ownerLetsIn);
         }

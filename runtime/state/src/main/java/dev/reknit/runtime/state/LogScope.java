@@ -90,16 +90,16 @@ final class LogScope extends Scope {
             unit.retain(self, lock);
         }
         int heldBefore = lock.getHoldCount();
-        lock.enter(self, plan.site());
-        if (unit != null && heldBefore == 0) {
-            lock.holder(unit);
-        }
         LogScope scope;
         try {
+            lock.enter(self, plan.site());
+            if (unit != null && heldBefore == 0) {
+                lock.holder(unit);
+            }
             scope = log.open(plan, self, lock);
             scope.heldBefore = heldBefore;
         } catch (Throwable failure) {
-            lock.leave(heldBefore);
+            log.notOpened(lock, heldBefore);
             throw failure;
         }
         return scope.opened(plan, self, arguments);
@@ -131,7 +131,7 @@ final class LogScope extends Scope {
             scope = log.open(plan, self, null);
         } catch (Throwable failure) {
             if (isNew) {
-                log.ended();
+                log.ended(true);
             }
             throw failure;
         }
@@ -699,7 +699,7 @@ final class LogScope extends Scope {
             if (held != null) {
                 held.leave(heldBefore);
             }
-            log.ended();
+            log.ended(undone);
         } else if (held != null) {
             log.leave(held, heldBefore);
         }

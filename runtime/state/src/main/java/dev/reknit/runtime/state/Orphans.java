@@ -12,11 +12,14 @@ final class Orphans {
 
     private static final Set<String> TOLD = ConcurrentHashMap.newKeySet();
 
+    /** Whether this thread is giving an object a new state. */
+    static final ThreadLocal<Boolean> REFILLING = ThreadLocal.withInitial(() -> false);
+
     private Orphans() {}
 
     static void tell(Marked part) {
         Class<?> type = part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
-        if (TOLD.size() < MOST && TOLD.add(type.getName())) {
+        if (!REFILLING.get() && TOLD.size() < MOST && TOLD.add(type.getName())) {
             Environment.current().publish(StoreCode.CHANGE_AFTER_COLLECTION.at(type.getName()));
         }
     }

@@ -1,17 +1,57 @@
 package dev.reknit.runtime.state;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * Brings an object that moves between processes here for a call.
+ * Coordinates the calls on an object that several processes share.
  *
  * @hidden Internal; not part of the API.
  */
 public interface Residence {
-    /** Lets a running handover go first. The caller is about to take the object's lock. */
-    void awaitHandover();
+    /**
+     * Excludes other processes, takes the object's lock, and brings the state up to date. The caller releases the lock
+     * on a failure.
+     *
+     * @param limitNanos how long an atomic call may wait; negative for any other call
+     * @param lock waits for the object's lock, and takes it
+     */
+    default void enter(long limitNanos, Runnable lock) {
+        awaitHandover();
+        lock.run();
+        acquire();
+    }
 
-    /** Acquires and reloads the object if necessary. The caller has just taken the lock, and releases it on a failure. */
-    void acquire();
+    /** Returns whether this thread keeps the lock beyond the end of a call, until the {@link Completion}. */
+    default boolean isRetained() {
+        return false;
+    }
+
+    /** Runs before the default {@link #enter} takes the lock. */
+    default void awaitHandover() {}
+
+    /** Runs after the default {@link #enter} has taken the lock. */
+    default void acquire() {}
 
     /** Returns the object's place in the order of locking, which is the same in all processes. */
     int rank();
+
+    /**
+     * Ends the outermost call of a thread on shared objects: commits their changes, and releases the retained locks.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    interface Completion {
+        /** Returns that of this thread's outermost call; null if it has none yet. */
+        static @Nullable Completion current() {
+            return UndoLog.ofThread().completion;
+        }
+
+        /** Sets the completion of the outermost call that this thread is in, or is about to enter. */
+        static void set(Completion completion) {
+            UndoLog.ofThread().completion = completion;
+        }
+
+        /** Runs after the last scope has closed. Throws only if the call has kept its changes, and they do not commit. */
+        void complete(boolean isRolledBack);
+    }
 }

@@ -97,6 +97,10 @@ public final class UndoLog extends EntryStack {
 
     private final OpenScopes scopes = new OpenScopes(this);
     private final ArrayList<Runnable> afterwards = new ArrayList<>(0);
+
+    /** Null unless the outermost call has used an object of a shared store. */
+    Residence.@Nullable Completion completion;
+
     private final Rollback rollback = new Rollback();
     private final InterimChanges interim = new InterimChanges(this);
     private final ArrayMarks arrays = new ArrayMarks(this);
@@ -532,6 +536,14 @@ public final class UndoLog extends EntryStack {
         }
     }
 
+    /** Releases the lock of a call whose scope could not be opened, and completes an outermost one. */
+    void notOpened(InstanceLock lock, int heldBefore) {
+        lock.leave(heldBefore);
+        if (completion != null && unit == null && depth() == 0) {
+            ended(true);
+        }
+    }
+
     // ---- deferred tasks, queries and copies
 
     /**
@@ -550,7 +562,20 @@ public final class UndoLog extends EntryStack {
     /**
      * Runs the deferred tasks after the last scope has closed. The task that ends a transaction may add further tasks.
      */
-    void ended() {
+    void ended(boolean isRolledBack) {
+        Residence.Completion first = completion;
+        try {
+            if (first != null) {
+                completion = null;
+                endUnit();
+                first.complete(isRolledBack);
+            }
+        } finally {
+            runDeferred();
+        }
+    }
+
+    private void runDeferred() {
         while (!afterwards.isEmpty()) {
             List<Runnable> tasks = List.copyOf(afterwards);
             afterwards.clear();

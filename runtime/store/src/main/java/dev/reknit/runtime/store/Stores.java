@@ -165,10 +165,14 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     private Store add(String name, Store store) {
         open.put(name, store);
+        addHook();
+        return store;
+    }
+
+    private void addHook() {
         if (environment == Environment.system() && hook == null) {
             hook = ExitHook.add("reknit-end", this::end);
         }
-        return store;
     }
 
     /** A registered hook would keep the class loader of a stopped application alive. */
@@ -197,6 +201,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             StoreSettings settings = settingsToOpen(name, providers, loader);
             known = Optional.ofNullable(provider(providers, settings).share(settings));
             known.ifPresent(each -> passOver(settings, each::close));
+            known.ifPresent(each -> addHook());
             shared.put(name, known);
         }
         return known.orElse(null);
@@ -244,7 +249,16 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @hidden Internal; not part of the API.
      */
     public synchronized Store addMovable(String own, Store store) {
-        return add(own, new NamedStore(own, store, OnFailure.FAIL, environment));
+        return add(own, movable(own, store));
+    }
+
+    /**
+     * As {@link #addMovable}, for a store that needs no closing, and is not retained here.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public Store movable(String own, Store store) {
+        return new NamedStore(own, store, OnFailure.FAIL, environment);
     }
 
     /** Closes one store; does nothing if there is none of that name. */

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Queues checkpoints of one object for the store's checkpoint writer. Thread-safe. */
-interface CheckpointRequests {
+public interface CheckpointRequests {
     /**
      * Queues a checkpoint.
      *

@@ -13,7 +13,6 @@ import dev.reknit.runtime.durable.commit.CheckpointAppender;
 import dev.reknit.runtime.durable.commit.Takeovers;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
-import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.event.CheckpointEvent;
@@ -100,8 +99,7 @@ final class CheckpointTask {
      */
     void run() {
         if (!object.isReady()) {
-            checkHandedOver();
-            return;
+            throw notReady();
         }
         if (!needed
                 && object.measures().changes() == 0
@@ -115,8 +113,7 @@ final class CheckpointTask {
         }
         if (!object.isReady()) { // The call that held the lock may have closed the object.
             object.lock().unlock();
-            checkHandedOver();
-            return;
+            throw notReady();
         }
         try {
             if (encodeAndUnlock()) {
@@ -147,13 +144,8 @@ final class CheckpointTask {
         return reason == CheckpointReason.SHUTDOWN || reason == CheckpointReason.RELEASED;
     }
 
-    /** Throws for an object that is not ready, unless a handover has saved it since the request. */
-    private void checkHandedOver() {
-        if (!object.reloads()
-                || object.state() != ObjectState.CLOSED
-                || store.store().failure() != null) {
-            throw new IllegalStateException("No checkpoint of " + object + " is written: " + object.ending());
-        }
+    private IllegalStateException notReady() {
+        return new IllegalStateException("No checkpoint of " + object + " is written: " + object.ending());
     }
 
     /** At shutdown the wait is limited: a running call may itself wait for the exit, as after {@code System.exit}. */

@@ -144,6 +144,9 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         if (self == null || (!needed && !used && object.store().store().isStandby())) {
             return CompletableFuture.completedFuture(null);
         }
+        if (object.lock().residence() instanceof CheckpointRequests shared) {
+            return shared.request(reason, needed); // It has to lock its row first.
+        }
         CompletableFuture<@Nullable Void> written = object.store().writer().submit(object, task(self, reason, needed));
         requested = written;
         return written;
@@ -151,7 +154,12 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
 
     /** Writes a checkpoint of the changes within another task of the checkpoint writer. */
     public void writeNow(Object self, CheckpointReason reason) {
-        object.store().writer().run(object, task(self, reason, false));
+        writeNow(self, reason, false);
+    }
+
+    /** As {@link #writeNow(Object, CheckpointReason)}; with {@code needed}, also if nothing has changed. */
+    public void writeNow(Object self, CheckpointReason reason, boolean needed) {
+        object.store().writer().run(object, task(self, reason, needed));
     }
 
     private Runnable task(Object self, CheckpointReason reason, boolean needed) {

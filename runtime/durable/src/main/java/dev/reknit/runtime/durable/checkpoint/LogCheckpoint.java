@@ -29,10 +29,9 @@ final class LogCheckpoint {
             case LOG_SIZE, LEFT_ALONE, RELEASED, SHUTDOWN -> true;
             case EVERY, INTERVAL, EVENT, ASKED -> object.isObtainedByKey();
         };
-        boolean isHandedOver = reason == CheckpointReason.SHUTDOWN && object.isMovable() && !journal.replaysCalls();
         return isImplicit
                 && !needed
-                && (isPacked(journal) || isHandedOver)
+                && isPacked(journal)
                 && object.store().store().failure() == null;
     }
 

@@ -6,6 +6,7 @@ import dev.reknit.runtime.durable.changes.ChangeListener;
 import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
 import dev.reknit.runtime.durable.changes.JournalMode;
 import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.encoding.GraphDecoding;
@@ -105,6 +106,10 @@ public abstract class CallJournal implements JournalMode {
      * @return false if a call on the object is running, or may still be rolled back
      */
     final boolean trySaveConstructed() {
+        MovableObject movable = MovableObject.of(object.lock());
+        if (movable != null) {
+            return !isOnlyConstructed() || movable.trySaveConstructed();
+        }
         return !isOnlyConstructed()
                 || (!object.lock().isHeldByCurrentThread()
                         && betweenCalls(() -> {

@@ -55,6 +55,13 @@ public final class SharedUnits {
         index.takeFinished().forEach((decides, units) -> forget(deciders, decides, units));
     }
 
+    /** As {@link #settle(Function)}, without letting the deciders forget any outcome. */
+    public void resolve(Function<String, @Nullable StoreContext> others) {
+        if (!index.inDoubt().isEmpty()) {
+            settle(others, Deciders.of(Environment.current()));
+        }
+    }
+
     private static void forget(Deciders deciders, String decides, List<UUID> units) {
         try {
             Decider outside = deciders.find(decides);

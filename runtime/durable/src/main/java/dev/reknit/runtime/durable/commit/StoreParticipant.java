@@ -8,6 +8,7 @@ import dev.reknit.runtime.atomic.LogParticipant;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.StagedParticipant;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.ObjectLog;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * logs the changes, followed by a record that prepares or decides them. For the thread of the unit, which holds the
  * locks of the objects.
  */
-final class StoreParticipant implements LogParticipant {
+final class StoreParticipant implements LogParticipant, StagedParticipant {
     private final StoreContext store;
     private final List<CommitTarget> objects = new ArrayList<>(2);
     private final Commit commit;
@@ -61,8 +62,8 @@ final class StoreParticipant implements LogParticipant {
     private void checkNotShared(AtomicUnit unit) {
         if (store.isOfOneObject()) {
             throw new RefusedCallException(unit + " was rolled back: it has changed " + store
-                    + ", whose store several processes share, together with other objects. Change it in a separate"
-                    + " call, or keep all of them in a store that is not shared");
+                    + ", which was constructed with new in a shared store, together with other objects. Obtain all of"
+                    + " them by Checkpoints.get, or change it in a separate call");
         }
     }
 
@@ -117,6 +118,11 @@ final class StoreParticipant implements LogParticipant {
         write(unit, Kind.DECIDED, others);
         committed();
         objects.forEach(each -> each.calls().earlyReads().willAwait(position));
+    }
+
+    @Override
+    public void stage(AtomicUnit unit) {
+        write(unit, Kind.DECIDED, List.of());
     }
 
     private void write(AtomicUnit unit, Kind kind, List<String> stores) {

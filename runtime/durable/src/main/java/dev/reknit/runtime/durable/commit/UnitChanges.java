@@ -4,6 +4,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.event.AtomicEvent;
 import dev.reknit.runtime.state.ChangedObjects;
@@ -95,7 +96,30 @@ public final class UnitChanges implements ChangedObjects {
             throw new IllegalStateException(
                     unit + " was rolled back: it has changed " + object + ", which is not saved: " + object.ending());
         }
-        unit.enlist(new StoreParticipant(object.store())).add(target);
+        enlist(target);
+    }
+
+    private void enlist(CommitTarget target) {
+        ObjectContext object = target.calls().object();
+        MovableObject movable = MovableObject.of(object.lock());
+        StoreParticipant journal = new StoreParticipant(object.store());
+        if (movable == null) {
+            unit.enlist(journal).add(target);
+        } else {
+            journal.add(target);
+            unit.enlist(movable.participant(journal));
+        }
+    }
+
+    /** An object of a shared store commits only with its like, so a mere suspicion must not enlist it beside others. */
+    private boolean canCommitWithOthers(CallJournal journal) {
+        return !journal.object().store().isOfOneObject()
+                || locked.stream()
+                        .map(CallJournal::object)
+                        .allMatch(each -> each.isMovable()
+                                && each.type()
+                                        .store()
+                                        .equals(journal.object().type().store()));
     }
 
     /** An object whose change was missed takes no part in the commit. One with older unsaved changes is verified later. */
@@ -118,7 +142,7 @@ public final class UnitChanges implements ChangedObjects {
     private void addUntracked() {
         for (CallJournal each : locked) {
             if (each.object().saves()
-                    && (locked.size() == 1 || !each.object().store().isOfOneObject())
+                    && (locked.size() == 1 || canCommitWithOthers(each))
                     && each.unsaved()
                             .compareAfterCall(part ->
                                     report(each, state -> state.pending().found(part)))) {
@@ -130,9 +154,7 @@ public final class UnitChanges implements ChangedObjects {
     /** The undo log lacks reflective writes. The audit of the commit finds them. */
     private void addAudited() {
         for (CallJournal each : locked) {
-            if (each.unsaved().isAlwaysAudited()
-                    && each.object().saves()
-                    && !each.object().store().isOfOneObject()) {
+            if (each.unsaved().isAlwaysAudited() && each.object().saves() && canCommitWithOthers(each)) {
                 report(each, any -> {});
             }
         }
@@ -152,8 +174,7 @@ public final class UnitChanges implements ChangedObjects {
         boolean anyChanged = !changed.isEmpty();
         for (CommitTarget target : targets) {
             CallJournal each = target.calls();
-            if ((anyChanged ? each.isOnlyConstructed() : target.isNewInUnit())
-                    && !each.object().store().isOfOneObject()) {
+            if ((anyChanged ? each.isOnlyConstructed() : target.isNewInUnit()) && canCommitWithOthers(each)) {
                 report(each, any -> {});
             }
         }
@@ -168,9 +189,9 @@ public final class UnitChanges implements ChangedObjects {
             CallJournal each = target.calls();
             if (!changed.contains(each)
                     && each.object().isReady()
-                    && !each.object().store().isOfOneObject()
+                    && canCommitWithOthers(each)
                     && each.unsaved().pending().mayHaveNewParts()) {
-                unit.enlist(new StoreParticipant(each.object().store())).add(target);
+                enlist(target);
             }
         }
     }

@@ -1,13 +1,15 @@
 package dev.reknit.runtime.durable.context;
 
+import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Residence;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object that moves between the processes of a shared store. Calls acquire it with its lock. Getters and outbox
- * handlers run without the lock, and <i>pin</i> the object instead. Thread-safe.
+ * An object of a shared store that every process has a copy of. A call locks its row in the database, and reloads it if
+ * another process has changed it. Getters take no lock: they compare the version, and <i>pin</i> the object against a
+ * reload. Thread-safe.
  */
 public interface MovableObject extends Residence {
     /** Returns null unless an object is movable. */
@@ -20,31 +22,33 @@ public interface MovableObject extends Residence {
         return lock.residence() instanceof MovableObject movable ? movable : null;
     }
 
-    /** Runs a task while an object, movable or not, is in this process. */
-    static <T> T whileHere(Object object, Supplier<T> task) {
+    /** Runs a task on any object. A movable one is up to date and locked meanwhile, and is committed afterwards. */
+    static <T> T whileLocked(Object object, Supplier<T> task) {
         MovableObject movable = of(object);
-        if (movable == null || movable.isUsedByThisThread()) {
-            return task.get();
-        }
-        movable.acquireAndPin();
-        try {
-            return task.get();
-        } finally {
-            movable.unpin();
-        }
+        return movable == null ? task.get() : movable.locked(task);
     }
 
-    /** Brings the object into this process, and keeps it here until {@link #unpin}. */
-    void acquireAndPin();
+    /** As {@link #whileLocked}, in a transaction of its own unless this thread has the lock already. */
+    <T> T locked(Supplier<T> task);
 
-    /** Keeps the object until {@link #unpin}, if it is here. */
-    void pin();
+    /** Brings the object up to date, and keeps it from being reloaded until {@link #unpin}. */
+    void acquireAndPin();
 
     void unpin();
 
-    /** Returns whether the object needs no reload. */
-    boolean isHere();
-
     /** Returns whether this thread is within a call on the object, or has pinned it. */
     boolean isUsedByThisThread();
+
+    /** Commits the state that the constructor gave it, unless there is a saved one; false if a call has it locked. */
+    boolean trySaveConstructed();
+
+    /**
+     * Returns its part in the commit of the unit that has locked it.
+     *
+     * @param journal writes the changes to the object's journal, which is only in memory until then
+     */
+    Participant participant(StagedParticipant journal);
+
+    /** Saves the changes that were made outside of calls, and closes the object. */
+    void release();
 }

@@ -45,6 +45,14 @@ public interface CachedObject {
      */
     default void save(boolean unpins) {}
 
+    /** {@code Checkpoints.get} returns the object, from the cache or after loading it. */
+    default void obtained() {}
+
+    /** Returns whether another process can remove the object without closing it here. */
+    default boolean isRemovableElsewhere() {
+        return false;
+    }
+
     /** The cache drops its reference to the object. */
     default void evicted() {}
 }

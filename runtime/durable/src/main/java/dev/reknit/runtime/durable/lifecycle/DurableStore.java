@@ -152,10 +152,19 @@ public final class DurableStore {
      * @throws StoreException if one of them cannot be opened
      */
     public void resolveInDoubt(@Nullable ClassLoader loader) {
-        Stores stores = Stores.of(context.environment());
-        units.settle(other ->
-                stores.openIfExists(other, loader) ? others.open(other, loader).context() : null);
+        units.settle(other -> deciding(other, loader));
         completeRemovals();
+    }
+
+    /** As {@link #resolveInDoubt}, if the outcomes are not committed with it. The deciders then have to keep them. */
+    public void resolveInDoubtInMemory(@Nullable ClassLoader loader) {
+        units.resolve(other -> deciding(other, loader));
+    }
+
+    private @Nullable StoreContext deciding(String name, @Nullable ClassLoader loader) {
+        return Stores.of(context.environment()).openIfExists(name, loader)
+                ? others.open(name, loader).context()
+                : null;
     }
 
     /** Lets the extensions delay a thread that is about to add an object or a tombstone to the index. */

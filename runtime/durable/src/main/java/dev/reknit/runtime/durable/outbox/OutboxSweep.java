@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.outbox;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.Delivery;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.ObjectContext;
@@ -116,7 +117,13 @@ public final class OutboxSweep {
         try {
             Object object = stopped ? null : load.apply(key);
             if (object != null) {
-                delivering.add(Objects.requireNonNull(DurableObject.of(object)).context());
+                ObjectContext loaded =
+                        Objects.requireNonNull(DurableObject.of(object)).context();
+                if (loaded.isMovable()) {
+                    Delivery.opened(loaded).forEach(Delivery::resume);
+                } else {
+                    delivering.add(loaded);
+                }
             }
         } catch (StoreLockedException takenMeanwhile) {
             retryLater(key); // Unless its holder delivers the messages.

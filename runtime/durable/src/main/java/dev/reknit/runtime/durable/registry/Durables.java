@@ -6,7 +6,9 @@ import dev.reknit.runtime.durable.commands.CommandJournal;
 import dev.reknit.runtime.durable.commands.ReplayHazards;
 import dev.reknit.runtime.durable.commit.RedoJournal;
 import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.lifecycle.Activation;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NewObject;
@@ -126,7 +128,10 @@ public final class Durables {
     /** Chooses the journal mode and the extensions of an object. Replicas can only repeat commands. */
     private DurableObject assemble(NewObject object, DurableStore store) {
         DurableClass type = object.type();
-        boolean logsEffects = type.logsEffects() && object.replicas() == null;
+        // Every process would run the commands of a shared object again.
+        boolean isShared = store.context().isOfOneObject()
+                && (Activation.isMovable(object.identity()) || MovableObject.of(object.self()) != null);
+        boolean logsEffects = (type.logsEffects() || isShared) && object.replicas() == null;
         DurableObject durable = new DurableObject(
                 object,
                 store,

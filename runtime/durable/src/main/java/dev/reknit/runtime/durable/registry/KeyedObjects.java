@@ -110,7 +110,9 @@ public final class KeyedObjects {
             }
             return null;
         }
-        if (!creates && !entry.isStored() && !object.isBeingSaved()) {
+        if (creates) {
+            object.obtained();
+        } else if ((!entry.isStored() || object.isRemovableElsewhere()) && !object.isBeingSaved()) {
             if (!durables.home(type).exists(type, identity(key))) {
                 return null;
             }
@@ -178,6 +180,7 @@ public final class KeyedObjects {
                 && !home.exists(type, identity)) {
             return null;
         }
+        
         if (object == null) {
             object = activation.run(() -> factory != null ? factory.apply(key) : construct(typed(key)));
         }

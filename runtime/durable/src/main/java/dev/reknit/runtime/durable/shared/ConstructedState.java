@@ -48,7 +48,7 @@ final class ConstructedState {
         this.self = self;
         this.fields = UNSAVED.get(durable.type().type());
         this.initial = read();
-        this.image = durable.calls().replaysCalls()
+        this.image = !durable.type().logsEffects()
                 ? StateImage.of(self, durable.context().types())
                 : null;
     }

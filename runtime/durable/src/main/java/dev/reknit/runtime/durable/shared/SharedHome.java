@@ -4,13 +4,14 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
-import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.SerialExecutor;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.durable.lifecycle.Activation;
+import dev.reknit.runtime.durable.lifecycle.CachedObject;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NewObject;
@@ -19,6 +20,10 @@ import dev.reknit.runtime.durable.lifecycle.OtherStores;
 import dev.reknit.runtime.durable.lifecycle.StoreHome;
 import dev.reknit.runtime.durable.monitor.StoreBean;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
+import dev.reknit.runtime.durable.shared.VersionedStore.Image;
+import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
+import dev.reknit.runtime.durable.shared.VersionedStore.Transaction;
+import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.metrics.StoreMeters;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.SharedStore;
@@ -35,17 +40,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects that this process has of one shared store. Each has a {@link DurableStore} of its own, from its acquisition
- * until it is released, handed over or collected. They share threads, meters and one view. Thread-safe.
+ * The objects that this process has of one shared store, each with a {@link DurableStore} of its own. An object from
+ * {@code Checkpoints.get} is a {@link SharedObject}, of which every process may have a copy. This process owns any other,
+ * from its construction until it is released or collected. They share threads, meters and one view. Thread-safe.
  */
 public final class SharedHome extends StoreHome implements Viewed {
     private static final int THREADS = 16;
@@ -53,10 +61,10 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     private static final Executor CHECKPOINTS = IoThread.pool("reknit-checkpoints", THREADS);
 
-    /** Handovers wait for checkpoints, and must not queue behind the releases after a garbage collection. */
-    static final Executor HANDOVERS = IoThread.pool("reknit-handovers", THREADS);
-
     private static final Executor RELEASES = IoThread.pool("reknit-releases", THREADS / 2);
+
+    /** The object that this thread constructs only for its initial state. */
+    private static final ThreadLocal<@Nullable Identity> DETACHED = new ThreadLocal<>();
 
     private final OtherStores others;
     private final ObjectAssembly assembly;
@@ -65,19 +73,18 @@ public final class SharedHome extends StoreHome implements Viewed {
     private final Environment environment;
     private final StoreContext.Monitoring monitoring;
     private final Map<Identity, Held> held = new ConcurrentHashMap<>();
-    private final HandoverDeadlocks deadlocks = new HandoverDeadlocks();
 
     /** Held while an object is acquired or released, and taken after the object's own lock. */
     private final Cache<Identity, ReentrantLock> locks =
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
 
-    /** Includes the objects that are away, for as long as the application refers to them. */
-    private final Cache<Identity, Handover> movable =
+    /** Each stays for as long as the application or the cache refers to its object. */
+    private final Cache<Identity, SharedObject> copies =
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
 
     private volatile boolean closed;
 
-    /** An acquired object. It must not keep that reachable. */
+    /** An object that this process owns. It must not keep that reachable. */
     private static final class Held {
         final DurableStore store;
         final Ownership ownership;
@@ -112,7 +119,7 @@ public final class SharedHome extends StoreHome implements Viewed {
                 name,
                 () -> hasFailed() ? 1 : 0,
                 () -> Math.min(1, sum(each -> each.getOutage() != null ? 1 : 0)),
-                held::size,
+                () -> stores().count(),
                 () -> sum(StoreBean::getUnsaved)));
         environment.states().replaceNamed(name, SharedHome.class, this);
         environment.shown(SharedHome.class);
@@ -121,72 +128,143 @@ public final class SharedHome extends StoreHome implements Viewed {
     @Override
     public @Nullable Identity admit(NewObject object) {
         Identity identity = object.identity();
-        boolean isMovable = object.replicas() == null && Activation.isMovable(identity);
-        DurableStore own = enter(object.type(), identity, isMovable);
+        if (identity.equals(DETACHED.get())) {
+            return null;
+        }
+        releaseIfUnused(identity);
+        return object.replicas() == null
+                        && Activation.isMovable(identity)
+                        && !held.containsKey(identity)
+                        && store instanceof VersionedStore versioned
+                ? admitCopy(object, versioned)
+                : admitOwned(object);
+    }
+
+    // ---- objects from Checkpoints.get
+
+    private @Nullable Identity admitCopy(NewObject object, VersionedStore versioned) {
+        DurableClass type = object.type();
+        MovableClasses.guard(type.type());
+        checkOpen(object.identity());
+        Subject subject = new Subject(
+                object.identity().member(),
+                type.formerNames(),
+                !OutboxFields.of(type).isEmpty());
+        Version version = versioned.read(subject, null, null);
+        if (version.isReadable()) {
+            return admitCopy(object, versioned, subject, version.open());
+        }
+        try (Transaction transaction = versioned.begin(null)) { // The large files must not change while they are read.
+            Version locked = transaction.lock(subject, null, versioned.timeoutNanos());
+            Image image = locked.open();
+            transaction.add(locked, image);
+            return admitCopy(object, versioned, subject, image);
+        }
+    }
+
+    private @Nullable Identity admitCopy(NewObject object, VersionedStore versioned, Subject subject, Image image) {
+        Identity identity = object.identity();
+        DurableStore own = open(object.type(), identity, image);
+        return own.admit(
+                assemble(object, own),
+                object,
+                durable -> locked(identity, () -> {
+                            checkOpen(identity);
+                            if (!admits(durable) || held.containsKey(identity)) {
+                                return Optional.of(identity);
+                            }
+                            own.claims().claim(durable);
+                            copies.put(identity, new SharedObject(this, versioned, subject, durable, image));
+                            return Optional.<Identity>empty();
+                        })
+                        .orElse(null));
+    }
+
+    /** Opens the store of an image. Its checkpoints are written by the thread that has locked the row. */
+    DurableStore open(DurableClass type, Identity identity, Image image) {
+        checkOpen(identity);
+        String own = name + "/" + identity;
+        Store named = Stores.of(environment).movable(own, image.store());
+        StoreContext context =
+                new StoreContext(own, named, environment, new CheckpointWriter(Runnable::run), monitoring, true);
+        DurableStore opened = DurableStore.openForOneObject(context, others);
+        opened.resolveInDoubtInMemory(type.type().getClassLoader());
+        return opened;
+    }
+
+    DurableObject assemble(NewObject object, DurableStore own) {
+        return assembly.assemble(object, own);
+    }
+
+    /** Runs a factory, whose object does not become durable. */
+    Object constructDetached(Identity identity, Supplier<?> factory) {
+        Identity outer = DETACHED.get();
+        DETACHED.set(identity);
         try {
-            return own.admit(assemble(object, own), object, durable -> {
-                Identity other = admits(durable) ? own.claims().claim(durable) : identity;
+            return Objects.requireNonNull(factory.get(), () -> "The factory returned null for " + identity);
+        } finally {
+            DETACHED.set(outer);
+        }
+    }
+
+    @Override
+    public @Nullable CachedObject adopt(Object object, Identity identity, Object key, Function<Object, ?> factory) {
+        SharedObject shared = copies.getIfPresent(identity);
+        if (shared == null || shared.object() != object) {
+            return super.adopt(object, identity, key, factory);
+        }
+        if (!shared.copy().durable().context().isObtainedByKey()) {
+            shared.copy().betweenReloads(() -> super.adopt(object, identity, key, factory));
+        }
+        shared.requested(key, factory);
+        return shared;
+    }
+
+    // ---- objects that this process owns
+
+    private @Nullable Identity admitOwned(NewObject object) {
+        Identity identity = object.identity();
+        DurableStore own = locked(identity, () -> {
+            Held known = held.get(identity);
+            return (known != null ? known : acquire(object.type(), identity)).store.enter();
+        });
+        try {
+            DurableObject owned = assemble(object, own);
+            owned.context().extend(new ObjectExtension() {
+                @Override
+                public void recovered(boolean foundAny) {
+                    SharedHome.this.recovered(owned);
+                }
+            });
+            return own.admit(owned, object, durable -> {
+                Identity other =
+                        locked(identity, () -> admits(durable)) ? own.claims().claim(durable) : identity;
                 if (other == null) {
-                    constructed(durable, object.self(), isMovable);
+                    var unused = COLLECTED.register(object.self(), releaseTask(identity));
                 }
                 return other;
             });
         } finally {
-            leave(own, identity);
+            own.leave();
+            releaseIfUnused(identity);
         }
     }
 
-    DurableObject assemble(NewObject object, DurableStore own) {
-        DurableObject durable = assembly.assemble(object, own);
-        durable.context().extend(new ObjectExtension() {
-            @Override
-            public void recovered(boolean foundAny) {
-                SharedHome.this.recovered(durable);
-            }
-        });
-        return durable;
-    }
-
-    /** Fetches a movable object from another process first. That shows whether it was removed there. */
-    @Override
-    public @Nullable Object reusable(Identity identity, boolean replacesProvisional) {
-        DurableObject alive = find(identity);
-        return alive != null && alive.lock().residence() instanceof Handover handover
-                ? MovableObject.whileHere(
-                                handover.self(),
-                                () -> Optional.ofNullable(super.reusable(identity, replacesProvisional)))
-                        .orElse(null)
-                : super.reusable(identity, replacesProvisional);
-    }
-
-    /** Returns an object's store, after acquiring it if necessary. It stays open until {@link #leave}. */
-    DurableStore enter(DurableClass type, Identity identity, boolean isMovable) {
-        if (isMovable) {
-            MovableClasses.guard(type.type());
-        }
-        return locked(identity, () -> {
-            Held known = held.get(identity);
-            return (known != null ? known : acquire(type, identity, isMovable)).store.enter();
-        });
-    }
-
-    private Held acquire(DurableClass type, Identity identity, boolean isMovable) {
+    private Held acquire(DurableClass type, Identity identity) {
         checkOpen(identity);
-        Runnable detector = deadlocks.detector(identity);
         Ownership ownership = store.acquire(
                 identity.member(),
                 new Request(
-                        type.formerNames(), isMovable, !OutboxFields.of(type).isEmpty(), () -> wanted(identity), () -> {
-                            checkOpen(identity);
-                            detector.run();
-                        }));
+                        type.formerNames(),
+                        false,
+                        !OutboxFields.of(type).isEmpty(),
+                        releaseTask(identity),
+                        () -> checkOpen(identity)));
         String own = name + "/" + identity;
         ClassLoader loader = type.type().getClassLoader();
         Stores stores = Stores.of(environment);
         try {
-            Store named = isMovable
-                    ? stores.addMovable(own, ownership.store())
-                    : stores.add(name, own, ownership.store(), loader);
+            Store named = stores.add(name, own, ownership.store(), loader);
             CheckpointWriter writer = new CheckpointWriter(new SerialExecutor(CHECKPOINTS));
             StoreContext context = new StoreContext(own, named, environment, writer, monitoring, true);
             Held acquired = new Held(DurableStore.openForOneObject(context, others), ownership, type);
@@ -209,35 +287,21 @@ public final class SharedHome extends StoreHome implements Viewed {
         }
     }
 
-    /** Undoes {@link #enter}, and releases the object unless it is alive now. */
-    void leave(DurableStore entered, Identity identity) {
-        entered.leave();
-        releaseIfUnused(identity);
-    }
-
-    /** Returns whether a new object may claim its identity, which an object keeps while it is away. */
+    /** Returns whether a new object may claim its identity, as far as the copies are concerned. */
     private boolean admits(DurableObject durable) {
-        Handover other = handover(durable.identity());
-        if (other == null || !other.isAway()) {
+        SharedObject other = copy(durable.identity());
+        if (other == null) {
             return true;
         }
         Activation activation = Activation.of(durable.identity());
-        if ((activation == null || activation.replacesProvisional()) && other.givesWay(durable)) {
+        if ((activation == null || activation.replacesProvisional())
+                && other.copy().givesWay(durable)) {
             return true;
         }
         if (activation != null) {
-            activation.lostTo(other.self());
+            activation.lostTo(other.object());
         }
         return false;
-    }
-
-    /** Registers a new object that has claimed its identity, before it is recovered. */
-    private void constructed(DurableObject durable, Object self, boolean isMovable) {
-        Identity identity = durable.identity();
-        if (isMovable) {
-            movable.put(identity, new Handover(this, durable, self));
-        }
-        var unused = COLLECTED.register(self, () -> releaseLater(identity));
     }
 
     private void recovered(DurableObject durable) {
@@ -248,23 +312,13 @@ public final class SharedHome extends StoreHome implements Viewed {
         }
     }
 
-    Ownership ownership(Identity entered) {
-        return Objects.requireNonNull(held.get(entered)).ownership;
-    }
-
-    private void wanted(Identity identity) {
-        Handover handover = handover(identity);
-        if (handover != null) {
-            handover.wanted();
-        } else {
-            releaseLater(identity);
-        }
-    }
-
-    private void releaseLater(Identity identity) {
-        if (isUnused(identity)) {
-            RELEASES.execute(() -> releaseIfUnused(identity));
-        }
+    /** Returns a task that releases an object if it is unused. It refers to no object. */
+    private Runnable releaseTask(Identity identity) {
+        return () -> {
+            if (isUnused(identity)) {
+                RELEASES.execute(() -> releaseIfUnused(identity));
+            }
+        };
     }
 
     private boolean isUnused(Identity identity) {
@@ -272,7 +326,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         return known != null && known.store.isUnused();
     }
 
-    void releaseIfUnused(Identity identity) {
+    private void releaseIfUnused(Identity identity) {
         if (isUnused(identity)) {
             locked(identity, () -> isUnused(identity) && release(identity));
         }
@@ -300,7 +354,8 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     @Override
     public boolean remove(DurableClass type, Identity identity) {
-        boolean existed = exists(type, identity);
+        SharedObject live = copy(identity);
+        boolean existed = exists(type, identity) || (live != null && live.exists());
         delete(type.identities(identity.key()));
         return existed;
     }
@@ -310,12 +365,12 @@ public final class SharedHome extends StoreHome implements Viewed {
         identities.forEach(this::delete);
     }
 
-    /** Closes the object here, has another holder hand it over, and deletes its rows. */
+    /** Closes the object here, waits for the calls of other processes, and deletes its rows. */
     private void delete(Identity identity) {
         do {
-            Handover handover = handover(identity);
-            if (handover != null) {
-                handover.end(Handover.removed(identity));
+            SharedObject shared = copy(identity);
+            if (shared != null) {
+                shared.copy().end(ObjectCopy.removed(identity));
             }
             Held known = held.get(identity);
             for (DurableObject each : known == null ? List.<DurableObject>of() : known.store.durables()) {
@@ -344,18 +399,21 @@ public final class SharedHome extends StoreHome implements Viewed {
         }
     }
 
-    private @Nullable Handover handover(Identity identity) {
-        Handover handover = movable.getIfPresent(identity);
-        return handover == null || handover.hasEnded() ? null : handover;
+    private @Nullable SharedObject copy(Identity identity) {
+        SharedObject shared = copies.getIfPresent(identity);
+        return shared == null || shared.isClosed() ? null : shared;
     }
 
-    /** Returns the live object with an identity, which may be away; null if there is none. */
+    private Stream<SharedObject> copies() {
+        return copies.asMap().values().stream().filter(each -> !each.isClosed());
+    }
+
     @Override
     public @Nullable DurableObject find(Identity identity) {
         Held known = held.get(identity);
         DurableObject alive = known == null ? null : known.store.claims().alive(identity);
-        Handover handover = alive == null ? handover(identity) : null;
-        return handover == null ? alive : handover.durable();
+        SharedObject shared = alive == null ? copy(identity) : null;
+        return shared == null ? alive : shared.copy().durable();
     }
 
     @Override
@@ -384,7 +442,12 @@ public final class SharedHome extends StoreHome implements Viewed {
                 name,
                 store.toString(),
                 hasFailed(),
-                held.keySet().stream().map(Identity::toString).sorted().toList(),
+                Stream.concat(
+                                held.keySet().stream(),
+                                copies().map(each -> each.copy().durable().identity()))
+                        .map(Identity::toString)
+                        .sorted()
+                        .toList(),
                 sum(StoreBean::getUnsaved),
                 sum(StoreBean::getCheckpoints),
                 sum(StoreBean::getFailedCheckpoints),
@@ -395,10 +458,9 @@ public final class SharedHome extends StoreHome implements Viewed {
                 0));
     }
 
-    /** A movable object that was lost does not count, since its next call reloads it. */
+    /** A copy does not fail: its next call reloads it. */
     private boolean hasFailed() {
-        return held.entrySet().stream()
-                .anyMatch(each -> each.getValue().store.store().failure() != null && handover(each.getKey()) == null);
+        return held.values().stream().anyMatch(each -> each.store.store().failure() != null);
     }
 
     private long sum(ToLongFunction<StoreBean> value) {
@@ -407,11 +469,9 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     @Override
     public Stream<DurableStore> stores() {
-        return held.values().stream().map(each -> each.store);
-    }
-
-    HandoverDeadlocks deadlocks() {
-        return deadlocks;
+        return Stream.concat(
+                held.values().stream().map(each -> each.store),
+                copies().map(each -> each.copy().durable().store()));
     }
 
     Environment environment() {
@@ -430,7 +490,13 @@ public final class SharedHome extends StoreHome implements Viewed {
     /** Saves and releases all objects, before the store is closed. */
     @Override
     public void close() {
+        List<SharedObject> open = copies().toList();
+        open.stream()
+                .map(each -> each.request(CheckpointReason.SHUTDOWN, false).handle((done, reported) -> true))
+                .toList()
+                .forEach(CompletableFuture::join);
         closed = true;
+        open.forEach(each -> each.copy().close());
         environment.states().removeNamed(name, SharedHome.class, this);
         store.beginClosing();
         held.keySet().forEach(this::release);

@@ -1,0 +1,29 @@
+package dev.reknit.jdbc.shared;
+
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.OuterTransaction;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the application's transaction for an atomic call, if that reaches the tables of a shared store. */
+@FunctionalInterface
+public interface ApplicationTransactions {
+    /** Returns the unit's transaction, after beginning it if necessary; null if the store needs its own. */
+    @Nullable
+    Joined join(AtomicUnit unit) throws SQLException;
+
+    /** A transaction that the application or its unit commits. For the thread of the unit. */
+    interface Joined {
+        OuterTransaction transaction();
+
+        /** Runs statements of the store. Their text has to be {@linkplain #qualify qualified}. */
+        <T> T run(Sql.Work<T> work) throws SQLException;
+
+        /** Adds the store's schema to its tables, because the transaction may use another. */
+        String qualify(String sql);
+
+        /** Counts the transaction as a writer. */
+        void willWrite() throws SQLException;
+    }
+}

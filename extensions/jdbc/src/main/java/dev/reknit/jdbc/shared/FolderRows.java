@@ -1,0 +1,57 @@
+package dev.reknit.jdbc.shared;
+
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.folder.Pieces;
+import dev.reknit.jdbc.sql.Updates;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The rows behind an {@link ObjectFolder}: those of an {@link OwnedObject}, or an {@link ObjectImage} of them. */
+interface FolderRows {
+    /** A change of the rows. */
+    @FunctionalInterface
+    interface Write {
+        /** @param number higher than that of all earlier writes to the folder */
+        void addTo(Updates updates, long folder, long number) throws SQLException;
+    }
+
+    record Piece(long file, long position, ByteBuffer data) implements Write {
+        @Override
+        public void addTo(Updates updates, long folder, long number) throws SQLException {
+            new Pieces(folder).insert(updates, file, position, number, data.array());
+        }
+    }
+
+    /** Reads a part of a file, with all writes that were {@linkplain #submit submitted}. */
+    byte[] read(long file, long position, int length) throws IOException;
+
+    /** Takes writes that have to commit together, after all earlier ones. */
+    void submit(List<Write> writes) throws IOException;
+
+    void checkNotFailed() throws IOException;
+
+    boolean isWritable();
+
+    /** Returns why the database is unavailable, or null. */
+    @Nullable
+    String outage();
+
+    /** As {@link dev.reknit.runtime.store.RemoteFolder#onFailure}. */
+    default void onFailure(Consumer<IOException> listener) {}
+
+    /** As {@link dev.reknit.runtime.store.RemoteFolder#failOnOutage}. */
+    default void failOnOutage() {}
+
+    /**
+     * The folder is closed.
+     *
+     * @param isEmpty whether it has no file, so that no row has to remain
+     */
+    default void release(boolean isEmpty) throws IOException {}
+
+    Database database();
+}

@@ -1,0 +1,250 @@
+package dev.reknit.jdbc.shared;
+
+import dev.reknit.CheckpointDeadlockException;
+import dev.reknit.LockTimeoutException;
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.connection.OpenTransaction;
+import dev.reknit.jdbc.folder.ObjectName;
+import dev.reknit.jdbc.shared.ApplicationTransactions.Joined;
+import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.PreparedTransactions;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.SqlAdvice;
+import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The row locks of one outermost call, in a transaction of the application or else in one of the store's own. The first
+ * lock decides which. The store's own waits for the first lock in short attempts, which outlast an outage. For one thread.
+ */
+final class RowLocks implements AutoCloseable {
+    /** JDBC counts the timeout of a statement in seconds. */
+    private static final long ATTEMPT_MILLIS = 1_000;
+
+    /** Ends the attempts on a server that answers queries, but breaks each lock. */
+    private static final int MAX_OUTAGES = 5;
+
+    private final JdbcSharedStore store;
+    private final Database database;
+    private final Joiner joiner;
+    private final OpenTransaction own;
+    private @Nullable Joined joined;
+    private boolean hasChosen;
+    private int count;
+    private boolean lost;
+
+    @FunctionalInterface
+    interface Joiner {
+        @Nullable
+        Joined join() throws SQLException;
+    }
+
+    /** @param isUnlisted whether the object may have messages that {@link OutboxRows} lacks */
+    record Locked(RowVersion version, boolean isUnlisted) {}
+
+    RowLocks(JdbcSharedStore store, Joiner joiner) {
+        this.store = store;
+        this.database = store.database();
+        this.joiner = joiner;
+        this.own = database.open(store.leaseMillis());
+    }
+
+    /** Returns null unless the locks are in the application's transaction. */
+    @Nullable
+    Joined joined() {
+        return joined;
+    }
+
+    OpenTransaction own() {
+        return own;
+    }
+
+    /** Returns whether the store's own transaction still has all locks, as far as this process knows. */
+    boolean areHeld() {
+        return !lost && own.isOpen();
+    }
+
+    /**
+     * Locks a row.
+     *
+     * @param mayBeAbsent whether the row has to be created first
+     */
+    Locked lock(Subject subject, boolean mayBeAbsent, long limitMillis) throws IOException {
+        Wait wait = new Wait(store.nameOf(subject), limitMillis);
+        // MySQL would lock the gap of a missing row in the application's transaction, and block its creation.
+        boolean shared = mayBeAbsent || (!hasChosen || joined != null) && database.dialect() == Dialect.MYSQL;
+        if (shared) {
+            store.share(subject);
+        }
+        while (true) {
+            Locked locked = attempt(wait);
+            if (locked != null) {
+                count++;
+                return locked;
+            }
+            if (joined != null && shared && ++wait.misses > 1) {
+                leaveSnapshot(wait.name);
+            } else if (count == 0) {
+                own.rollBack(); // The owner may need the row.
+            }
+            store.share(subject);
+            shared = true;
+        }
+    }
+
+    /** The row is newer than the snapshot of the application's transaction, which therefore cannot lock it. */
+    private void leaveSnapshot(ObjectName name) {
+        if (count > 0) {
+            throw new LockTimeoutException(name.text() + " was created after the surrounding transaction began, and is"
+                    + " invisible at its isolation level. Retry the transaction, or use read committed");
+        }
+        joined = null;
+    }
+
+    /** Returns null if the row is missing, or belongs to a process. */
+    private @Nullable Locked attempt(Wait wait) throws IOException {
+        while (true) {
+            try {
+                if (!hasChosen) {
+                    joined = joiner.join();
+                    hasChosen = true;
+                }
+                Joined outer = joined;
+                return (outer != null ? inOuter(outer, wait) : inOwn(wait)).orElse(null);
+            } catch (SQLException failure) {
+                wait.failed(failure, hasChosen && joined == null && count == 0);
+            }
+        }
+    }
+
+    private Optional<Locked> inOuter(Joined outer, Wait wait) throws SQLException {
+        long millis = wait.leftMillis();
+        long idleMillis = Math.max(store.leaseMillis(), database.timeoutMillis());
+        return outer.run(connection -> {
+            int networkTimeout = connection.getNetworkTimeout();
+            connection.setNetworkTimeout(Runnable::run, (int)
+                    Math.min(Integer.MAX_VALUE, millis + ATTEMPT_MILLIS + database.attemptMillis()));
+            try {
+                return select(connection, outer.qualify(sql(idleMillis, false, millis)), wait.name, millis);
+            } finally {
+                if (!connection.isClosed()) {
+                    connection.setNetworkTimeout(Runnable::run, networkTimeout);
+                }
+            }
+        });
+    }
+
+    private Optional<Locked> inOwn(Wait wait) throws SQLException {
+        if (!own.awaitPermit(TimeUnit.MILLISECONDS.toNanos(wait.leftMillis()))) {
+            throw new LockTimeoutException("A call on " + wait.name.text() + " has waited " + wait.limitMillis
+                    + " ms for a connection, because running calls hold all that the store may use."
+                    + " Shorten those calls, or give the store a larger pool");
+        }
+        boolean begins = !own.isOpen();
+        lost |= begins && count > 0;
+        long millis = count == 0 ? Math.min(ATTEMPT_MILLIS, wait.leftMillis()) : wait.leftMillis();
+        String sql = (begins && database.dialect() == Dialect.POSTGRESQL ? OpenTransaction.READ_COMMITTED + "; " : "")
+                + sql(store.leaseMillis(), true, millis);
+        return own.run(
+                begins, millis + ATTEMPT_MILLIS, (connection, again) -> select(connection, sql, wait.name, millis));
+    }
+
+    private String sql(long idleMillis, boolean isKeptAlive, long waitMillis) {
+        return "select id, version, since, outbox from reknit_object where name = ? and owner = '"
+                + ObjectRows.EVERYBODY
+                + "' and " + database.dialect().lockingFor(idleMillis, isKeptAlive) + " is not null for update"
+                + (database.dialect() == Dialect.H2 ? " wait " + Math.min(waitMillis, Integer.MAX_VALUE) / 1e3 : "");
+    }
+
+    private Optional<Locked> select(Connection connection, String sql, ObjectName name, long waitMillis)
+            throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement(sql)) {
+            if (database.dialect() != Dialect.H2) {
+                select.setQueryTimeout((int) Math.min(Integer.MAX_VALUE / 1_000, (waitMillis + 999) / 1_000));
+            }
+            select.setBytes(1, name.bytes());
+            if (!select.execute()) {
+                select.getMoreResults();
+            }
+            try (ResultSet row = select.getResultSet()) {
+                return row.next()
+                        ? Optional.of(new Locked(
+                                new RowVersion(row.getLong(1), row.getLong(2), row.getLong(3)), row.getBoolean(4)))
+                        : Optional.empty();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        own.close();
+    }
+
+    /** One wait for a row. Time that passes in an outage counts against the store's timeout, not the call's. */
+    private final class Wait {
+        private final ObjectName name;
+        private final long limitMillis;
+        private long waitedMillis;
+        private long beganNanos = System.nanoTime();
+        private int misses;
+        private int outages;
+
+        Wait(ObjectName name, long limitMillis) {
+            this.name = name;
+            this.limitMillis = Math.min(limitMillis, TimeUnit.DAYS.toMillis(20));
+        }
+
+        long leftMillis() {
+            return Math.max(1, limitMillis - waitedMillis);
+        }
+
+        /** Returns if another attempt may follow. */
+        void failed(SQLException failure, boolean canRetry) throws IOException {
+            if (SqlAdvice.isDeadlock(failure, database.dialect())) {
+                throw new CheckpointDeadlockException(
+                        "A call waits for " + name.text() + ", whose holder waits for an object"
+                                + " or row of this call. This is a deadlock, so the call is rejected. Pass both objects to an"
+                                + " @Atomic method, which locks them in one order, or put @Retry on the outer call");
+            }
+            if (SqlAdvice.isLockTimeout(failure)) {
+                waitedMillis += Math.max(1, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos));
+                if (!canRetry || waitedMillis >= limitMillis) {
+                    throw timedOut();
+                }
+            } else if (!canRetry || !SqlAdvice.isPassing(failure) || ++outages > MAX_OUTAGES) {
+                throw new IOException(SqlAdvice.on(failure), failure);
+            } else {
+                database.execute((connection, again) -> Sql.number(connection, "select 1")); // Waits for the server.
+            }
+            beganNanos = System.nanoTime();
+        }
+
+        private List<String> prepared() {
+            try {
+                return database.once(database.attemptMillis())
+                        .execute((connection, again) -> PreparedTransactions.on(connection, "reknit_object"));
+            } catch (IOException unknown) {
+                return List.of();
+            }
+        }
+
+        private LockTimeoutException timedOut() {
+            List<String> prepared = prepared();
+            if (!prepared.isEmpty()) {
+                return new LockTimeoutException("A call has waited " + waitedMillis + " ms for " + name.text() + " in "
+                        + database + ". Possibly " + PreparedTransactions.advice(prepared));
+            }
+            return new LockTimeoutException("A call has waited " + waitedMillis + " ms for " + name.text()
+                    + ", which another call has locked in " + database + ". The call is rejected. Retry it, or raise"
+                    + " @Atomic(lockTimeout) for an atomic method and reknit.store.<name>.timeout for others");
+        }
+    }
+}

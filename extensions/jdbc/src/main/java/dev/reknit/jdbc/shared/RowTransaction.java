@@ -1,0 +1,465 @@
+package dev.reknit.jdbc.shared;
+
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.folder.ObjectName;
+import dev.reknit.jdbc.shared.ApplicationTransactions.Joined;
+import dev.reknit.jdbc.sql.Batch;
+import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.SqlAdvice;
+import dev.reknit.runtime.atomic.OuterTransaction;
+import dev.reknit.runtime.durable.shared.VersionedStore;
+import dev.reknit.runtime.durable.shared.VersionedStore.Claim;
+import dev.reknit.runtime.durable.shared.VersionedStore.CommitUnknownException;
+import dev.reknit.runtime.durable.shared.VersionedStore.Image;
+import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
+import dev.reknit.runtime.durable.shared.VersionedStore.Version;
+import dev.reknit.runtime.store.StoreException;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commits the images of the objects that one outermost call has {@linkplain RowLocks locked}, as one SQL transaction.
+ *
+ * <p>Locks can be lost with a connection, or with a savepoint of the application. So safety rests on the versions: a
+ * commit takes effect only if each row still has the version of its image. If the store's own transaction breaks, a
+ * second one finds out whether it has committed, and repeats its writes if no other process has come between. For one
+ * thread.
+ */
+final class RowTransaction implements VersionedStore.Transaction {
+    /** The rate for which the deadline of a large commit allows. */
+    private static final int BYTES_PER_MILLI = 1 << 10;
+
+    /** PostgreSQL has ended an idle transaction before it read the commit. */
+    private static final String ENDED_WHILE_IDLE = "25P03";
+
+    private final JdbcSharedStore store;
+    private final Database database;
+    private final RowLocks locks;
+    private final Thread thread = Thread.currentThread();
+    private final List<Entry> entries = new ArrayList<>(2);
+
+    private boolean hasSent;
+
+    /** The delivery attempt that commits with it, if any. */
+    private @Nullable Attempt attempt;
+
+    private record Attempt(Image image, Claim claim, int failures, long delayMillis) {}
+
+    private enum Outcome {
+        COMMITTED,
+        NOT_COMMITTED,
+        UNKNOWN
+    }
+
+    private static final class Entry {
+        final ObjectImage image;
+        final boolean isUnlisted;
+
+        /** Null unless the image has given up its writes, and they are not known to be committed. */
+        ObjectImage.@Nullable Commit commit;
+
+        Entry(ObjectImage image, boolean isUnlisted) {
+            this.image = image;
+            this.isUnlisted = isUnlisted;
+        }
+
+        ObjectImage.Commit commit() {
+            return Objects.requireNonNull(commit);
+        }
+
+        boolean hasWrites() {
+            return commit != null && !commit.writes().isEmpty();
+        }
+    }
+
+    RowTransaction(JdbcSharedStore store, RowLocks.Joiner joiner) {
+        this.store = store;
+        this.database = store.database();
+        this.locks = new RowLocks(store, joiner);
+    }
+
+    // ---- locking
+
+    @Override
+    public Version lock(Subject object, @Nullable Image known, long limitNanos) {
+        ObjectImage image = (ObjectImage) known;
+        RowVersion earlier = image == null ? RowVersion.ABSENT : image.version();
+        long limitMillis = TimeUnit.NANOSECONDS.toMillis(limitNanos);
+        RowLocks.Locked row = store.call(
+                () -> "lock " + store.nameOf(object).text(), () -> locks.lock(object, earlier.id() == 0, limitMillis));
+        if (image != null) {
+            image.checkNotLost(earlier, row.version());
+        }
+        return new LockedVersion(object, row);
+    }
+
+    private final class LockedVersion implements Version {
+        private final Subject subject;
+        private final RowLocks.Locked row;
+
+        LockedVersion(Subject subject, RowLocks.Locked row) {
+            this.subject = subject;
+            this.row = row;
+        }
+
+        @Override
+        public boolean isIn(Image image) {
+            return ((ObjectImage) image).has(row.version());
+        }
+
+        @Override
+        public boolean isReadable() {
+            return true;
+        }
+
+        @Override
+        public Image open() {
+            ObjectName name = store.nameOf(subject);
+            LoadedFiles files = store.call(() -> "load " + name.text(), () -> load(row.version()));
+            return new ObjectImage(store, name, row.version(), files, RowTransaction.this);
+        }
+    }
+
+    /** In MySQL, the application's transaction would read from its snapshot, which may be older than the locked row. */
+    private LoadedFiles load(RowVersion version) throws IOException {
+        Joined outer = locks.joined();
+        if (version.isBlank()) {
+            return new LoadedFiles();
+        }
+        try {
+            if (outer == null) {
+                return locks.own()
+                        .run(false, 0, (connection, again) -> LoadedFiles.of(connection, version.id(), sql -> sql));
+            }
+            return database.dialect() == Dialect.MYSQL
+                    ? database.execute((connection, again) -> LoadedFiles.of(connection, version.id(), sql -> sql))
+                    : outer.run(connection -> LoadedFiles.of(connection, version.id(), outer::qualify));
+        } catch (SQLException e) {
+            throw new IOException(SqlAdvice.on(e), e);
+        }
+    }
+
+    @Override
+    public void add(Version locked, Image image) {
+        LockedVersion version = (LockedVersion) locked;
+        ObjectImage own = (ObjectImage) image;
+        own.locked(this, version.row.version());
+        entries.add(new Entry(own, version.row.isUnlisted() && version.subject.hasOutbox()));
+    }
+
+    /** Reads committed rows, on the store's own connection of this transaction if there is one. */
+    <T> T query(Database.Work<T> work) throws IOException {
+        if (thread == Thread.currentThread() && locks.own().isOpen()) {
+            try {
+                return locks.own().run(false, 0, work);
+            } catch (SQLException broken) {
+                // The commit finds that the locks are lost.
+            }
+        }
+        return database.execute(work);
+    }
+
+    // ---- outboxes
+
+    @Override
+    public boolean attempted(Image image, Claim claim, int failures, long delayNanos) {
+        Entry entry =
+                entries.stream().filter(each -> each.image == image).findFirst().orElseThrow();
+        long id = entry.image.version().id();
+        if (entry.isUnlisted
+                || !store.<Boolean>call(
+                        () -> "record a delivery of " + image,
+                        () -> query((connection, again) -> OutboxRows.isCurrent(connection, id, claim)))) {
+            return false;
+        }
+        attempt = new Attempt(image, claim, failures, TimeUnit.NANOSECONDS.toMillis(delayNanos));
+        return true;
+    }
+
+    @Override
+    public void relistOutboxes(Image image) {
+        ObjectImage own = (ObjectImage) image;
+        own.setListed(store.call(
+                () -> "list the outboxes of " + image,
+                () -> query((connection, again) ->
+                        OutboxRows.of(connection, own.version().id()))));
+    }
+
+    // ---- the application's transaction
+
+    @Override
+    public @Nullable OuterTransaction outer() {
+        Joined outer = locks.joined();
+        return outer == null ? null : outer.transaction();
+    }
+
+    @Override
+    public void willWrite() {
+        try {
+            Objects.requireNonNull(locks.joined()).willWrite();
+        } catch (SQLException e) {
+            throw notCommitted(SqlAdvice.on(e), e);
+        }
+    }
+
+    @Override
+    public void write() {
+        Joined outer = Objects.requireNonNull(locks.joined());
+        entries.forEach(each -> each.commit = each.image.beginCommit());
+        try {
+            int[] counts = outer.run(connection -> statements().run(connection, database.dialect(), outer::qualify));
+            for (int i = 0; i < entries.stream().filter(this::updatesRow).count(); i++) {
+                if (counts[i] != 1) {
+                    throw notCommitted(
+                            "the transaction has lost its row locks, as by a rollback to a savepoint, and another call"
+                                    + " has changed an object. Retry the transaction",
+                            null);
+                }
+            }
+        } catch (SQLException e) {
+            throw notCommitted(SqlAdvice.on(e), e);
+        }
+    }
+
+    @Override
+    public void committed() {
+        for (Entry each : entries) {
+            if (each.commit != null) {
+                each.image.committed(each.commit);
+                each.commit = null;
+            }
+        }
+    }
+
+    // ---- the store's own transaction
+
+    @Override
+    public void commit() {
+        try {
+            entries.forEach(each -> each.commit = each.image.beginCommit());
+            commitOwn();
+            committed();
+        } finally {
+            close();
+        }
+    }
+
+    private void commitOwn() {
+        SQLException failure = new SQLException("the connection was lost during the call", "08006");
+        boolean mayHaveCommitted = false;
+        boolean writes = attempt != null || entries.stream().anyMatch(each -> updatesRow(each) || relists(each));
+        if (locks.areHeld()) {
+            if (!writes) {
+                return;
+            }
+            hasSent = true;
+            try {
+                locks.own().run(false, bytes() / BYTES_PER_MILLI, (connection, again) -> send(connection));
+                return;
+            } catch (SQLException broken) {
+                failure = broken;
+                mayHaveCommitted = !ENDED_WHILE_IDLE.equals(broken.getSQLState());
+            }
+        }
+        if (writes || entries.size() > 1) { // The reads of several objects were consistent only if none has changed.
+            locks.own().rollBack();
+            repeat(failure, mayHaveCommitted);
+        }
+    }
+
+    /** The locks are held, so no update can miss its row, and the commit travels with the writes. */
+    private boolean send(Connection connection) throws SQLException {
+        Batch batch = statements();
+        if (database.dialect() == Dialect.POSTGRESQL) {
+            batch.add("commit");
+        }
+        batch.run(connection, database.dialect(), sql -> sql);
+        if (database.dialect() != Dialect.POSTGRESQL) {
+            connection.commit();
+        }
+        return true;
+    }
+
+    private void repeat(SQLException failure, boolean mayHaveCommitted) {
+        Outcome outcome;
+        try {
+            outcome = database.transact((connection, again) -> repeat(connection, again || mayHaveCommitted));
+        } catch (IOException unavailable) {
+            throw unknown(String.valueOf(unavailable.getMessage()), unavailable);
+        }
+        if (outcome == Outcome.UNKNOWN) {
+            throw unknown(SqlAdvice.on(failure) + ", and other calls have changed the objects since", failure);
+        }
+        if (outcome == Outcome.NOT_COMMITTED) {
+            throw notCommitted(
+                    "it has lost its row locks, in an outage or a pause beyond the lease, and another call has changed an"
+                            + " object. Retry it",
+                    failure);
+        }
+    }
+
+    /** The locks wait for the end of the broken transaction, so its outcome cannot change afterwards. */
+    private Outcome repeat(Connection connection, boolean mayHaveCommitted) throws SQLException {
+        String sql = "select id, version, since from reknit_object where id = ? and "
+                + database.dialect().locking() + " is not null for update";
+        boolean isUnchanged = true;
+        boolean isUncommitted = !mayHaveCommitted || entries.stream().noneMatch(Entry::hasWrites);
+        for (Entry each : entries) {
+            ObjectImage.Commit commit = each.commit();
+            RowVersion now = Sql.first(
+                    connection,
+                    sql,
+                    row -> new RowVersion(row.getLong(1), row.getLong(2), row.getLong(3)),
+                    commit.from().id());
+            if (each.hasWrites() && commit.to().equals(now)) {
+                return Outcome.COMMITTED;
+            }
+            isUnchanged &= commit.from().equals(now);
+            isUncommitted |= each.hasWrites() && commit.from().equals(now);
+        }
+        if (isUnchanged
+                && (attempt == null
+                        || OutboxRows.isCurrent(
+                                connection,
+                                ((ObjectImage) attempt.image).version().id(),
+                                attempt.claim))) {
+            statements().run(connection, database.dialect(), same -> same);
+            return Outcome.COMMITTED;
+        }
+        return isUncommitted ? Outcome.NOT_COMMITTED : Outcome.UNKNOWN;
+    }
+
+    /** A call that changes nothing leaves no row of a new object behind. */
+    private void deleteBlankRows() {
+        Batch batch = new Batch();
+        for (Entry each : entries) {
+            RowVersion version = each.image.version();
+            if (version.isBlank()) {
+                batch.add("delete from reknit_object where id = ?", version.id());
+                batch.add("delete from reknit_lease where id = ?", version.id());
+            }
+        }
+        try {
+            if (!batch.isEmpty()) {
+                locks.own().run(false, 0, (connection, again) -> {
+                    batch.run(connection, database.dialect(), sql -> sql);
+                    connection.commit();
+                    return true;
+                });
+            }
+        } catch (SQLException broken) {
+            // A blank row counts as absent.
+        }
+    }
+
+    // ---- statements
+
+    /** Returns the statements of the commit. The updates of {@code reknit_object} come first. */
+    private Batch statements() throws SQLException {
+        Batch batch = new Batch();
+        for (Entry each : entries) {
+            ObjectImage.Commit commit = each.commit();
+            if (updatesRow(each)) {
+                batch.add(
+                        "update reknit_object set version = ?, since = ?, outbox = "
+                                + (each.isUnlisted ? "false" : "outbox")
+                                + " where id = ? and version = ? and since = ?",
+                        commit.to().number(),
+                        commit.to().stamp(),
+                        commit.from().id(),
+                        commit.from().number(),
+                        commit.from().stamp());
+            }
+        }
+        for (Entry each : entries) {
+            ObjectImage.Commit commit = each.commit();
+            for (int i = 0; i < commit.writes().size(); i++) {
+                commit.writes()
+                        .get(i)
+                        .addTo(batch, commit.from().id(), commit.from().number() + i + 1);
+            }
+            addOutboxes(batch, each);
+        }
+        return batch;
+    }
+
+    private boolean updatesRow(Entry entry) {
+        return entry.hasWrites() || entry.isUnlisted;
+    }
+
+    private boolean relists(Entry entry) {
+        return !entry.commit().listed().equals(entry.commit().waiting());
+    }
+
+    private void addOutboxes(Batch batch, Entry entry) throws SQLException {
+        ObjectImage.Commit commit = entry.commit();
+        long id = commit.from().id();
+        Set<String> listed = entry.isUnlisted ? Set.of() : commit.listed();
+        if (entry.isUnlisted) {
+            store.outboxes().deleteAll(batch, id);
+        }
+        for (String each : listed) {
+            if (!commit.waiting().contains(each)) {
+                store.outboxes().delete(batch, id, each);
+            }
+        }
+        for (String each : commit.waiting()) {
+            if (!listed.contains(each)) {
+                store.outboxes().insert(batch, id, each);
+            }
+        }
+        if (attempt != null && attempt.image == entry.image && commit.waiting().contains(attempt.claim.outbox())) {
+            store.outboxes().attempted(batch, id, attempt.claim.outbox(), attempt.failures, attempt.delayMillis);
+        }
+    }
+
+    private long bytes() {
+        long bytes = 0;
+        for (Entry entry : entries) {
+            for (FolderRows.Write each : entry.commit().writes()) {
+                bytes += each instanceof FolderRows.Piece piece ? piece.data().capacity() : 0;
+            }
+        }
+        return bytes;
+    }
+
+    private StoreException notCommitted(String why, @Nullable Exception cause) {
+        return new StoreException("A call on " + this + " was not committed: " + why + ".", cause);
+    }
+
+    private StoreException unknown(String why, Exception cause) {
+        return new CommitUnknownException(
+                "The outcome of a call on " + this + " is unknown: " + why
+                        + ". Read the state before you repeat the call.",
+                cause);
+    }
+
+    @Override
+    public void close() {
+        if (!hasSent && locks.areHeld()) {
+            deleteBlankRows();
+        }
+        for (Entry each : entries) {
+            if (each.commit != null) {
+                each.image.discard();
+            }
+            each.image.unlocked();
+        }
+        entries.clear();
+        locks.close();
+    }
+
+    @Override
+    public String toString() {
+        return entries.stream().map(each -> each.image.toString()).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,182 @@
+package dev.reknit.jdbc.transaction;
+
+import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.shared.ApplicationTransactions;
+import dev.reknit.jdbc.shared.JdbcSharedStore;
+import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.SqlAdvice;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.OuterTransaction;
+import dev.reknit.runtime.store.StoreException;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a shared store lock and write its rows in the transaction of an atomic unit. If the unit has none yet and the
+ * application has one data source, this begins it, so that rows which the method writes later commit with the objects.
+ * Thread-safe.
+ */
+public final class SharedStoreTransactions implements ApplicationTransactions {
+    /** A database that has not shown the store is asked again after this time: the lease may have been missing. */
+    private static final long RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final String PERMITTED = "select count(*) filter (where has_schema_privilege(n.oid, 'usage')"
+            + " and has_table_privilege(c.oid, 'select') and has_table_privilege(c.oid, 'insert')"
+            + " and has_table_privilege(c.oid, 'update') and has_table_privilege(c.oid, 'delete')) = count(*)"
+            + " and count(*) >= 4 from pg_class c join pg_namespace n on n.oid = c.relnamespace where n.nspname = ?"
+            + " and c.relname in ('reknit_lease', 'reknit_object', 'reknit_file', 'reknit_piece', 'reknit_outbox')";
+
+    private final JdbcSharedStore store;
+    private final Database database;
+    private final String schema;
+
+    /** The databases that have the store, by URL and user. */
+    private final Set<String> reaching = ConcurrentHashMap.newKeySet();
+
+    /** When a database, or the last one of a source, was found not to have it. */
+    private final Map<Object, Long> missed = new ConcurrentHashMap<>();
+
+    private SharedStoreTransactions(JdbcSharedStore store) throws IOException {
+        this.store = store;
+        this.database = store.database();
+        String query = database.dialect() == Dialect.POSTGRESQL
+                ? "select nspname from pg_namespace n join pg_class c on relnamespace = n.oid"
+                        + " where c.oid = to_regclass('reknit_object')"
+                : "select schema()";
+        this.schema = database.execute(
+                (connection, again) -> Sql.run(connection, query).get(0));
+    }
+
+    /** Connects a store to the application's transactions, or closes it and throws. */
+    public static JdbcSharedStore install(JdbcSharedStore store) {
+        try {
+            return store.joining(new SharedStoreTransactions(store));
+        } catch (IOException e) {
+            store.close();
+            throw new StoreException("Cannot open the store in " + store + ": " + e.getMessage() + ".", e);
+        }
+    }
+
+    @Override
+    public @Nullable Joined join(AtomicUnit unit) throws SQLException {
+        List<TransactionSource> sources = TransactionSource.all(database.environment());
+        if (unit.outer() == null && sources.size() == 1 && !wasMissed(sources.get(0))) {
+            begin(sources.get(0));
+        }
+        for (TransactionSource each : sources) {
+            DecidingTransaction transaction = DecidingTransaction.find(unit, each);
+            if (transaction != null
+                    && !transaction.isRolledBack
+                    && transaction.onConnection(connection -> canJoin(each, connection))) {
+                transaction.statements++; // A failed nested call must not roll back the whole transaction.
+                return new JoinedUnit(transaction);
+            }
+        }
+        return null;
+    }
+
+    /** A data source that is down must not stop the calls of a store in another database. */
+    private void begin(TransactionSource source) throws SQLException {
+        try (Connection connection = source.getConnection()) {
+            connection.clearWarnings(); // The first use joins the unit.
+        } catch (SQLException failure) {
+            if (!reaching.isEmpty()) {
+                throw failure;
+            }
+            missed.put(source, System.nanoTime());
+        }
+    }
+
+    private boolean wasMissed(Object subject) {
+        Long when = missed.get(subject);
+        return when != null && System.nanoTime() - when < RECHECK_NANOS;
+    }
+
+    private boolean canJoin(TransactionSource source, Connection connection) throws SQLException {
+        DatabaseMetaData about = connection.getMetaData();
+        String key = about.getURL() + " " + (Dialect.of(connection) == Dialect.MYSQL ? "" : about.getUserName());
+        if (!reaching.contains(key)) {
+            if (wasMissed(key) || !seesThisProcess(connection)) {
+                missed.merge(key, System.nanoTime(), (first, now) -> now - first < RECHECK_NANOS ? first : now);
+                missed.put(source, System.nanoTime());
+                return false;
+            }
+            reaching.add(key);
+        }
+        return !connection.isReadOnly();
+    }
+
+    /** A copy of the database lacks the lease of this process. Avoids any error that would abort the transaction. */
+    private boolean seesThisProcess(Connection connection) throws SQLException {
+        Dialect dialect = Dialect.of(connection);
+        if (dialect != database.dialect()
+                || (dialect == Dialect.POSTGRESQL
+                        && !Sql.list(connection, PERMITTED, row -> row.getBoolean(1), schema)
+                                .get(0))) {
+            return false;
+        }
+        try {
+            return Sql.number(
+                            connection,
+                            qualify("select count(*) from reknit_lease where name = ?"),
+                            store.lease().name())
+                    > 0;
+        } catch (SQLException e) {
+            if (dialect == Dialect.POSTGRESQL || SqlAdvice.isPassing(e)) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private String qualify(String sql) {
+        String quote = database.dialect() == Dialect.MYSQL ? "`" : "\"";
+        return sql.replace(" reknit_", " " + quote + schema.replace(quote, quote + quote) + quote + ".reknit_");
+    }
+
+    private final class JoinedUnit implements Joined {
+        private final DecidingTransaction transaction;
+
+        JoinedUnit(DecidingTransaction transaction) {
+            this.transaction = transaction;
+        }
+
+        @Override
+        public OuterTransaction transaction() {
+            return transaction;
+        }
+
+        @Override
+        public <T> T run(Sql.Work<T> work) throws SQLException {
+            transaction.checkNotRolledBack();
+            try {
+                transaction.statements++;
+                return transaction.onConnection(work);
+            } catch (SQLException failure) {
+                transaction.failed(failure);
+                throw failure;
+            }
+        }
+
+        @Override
+        public String qualify(String sql) {
+            return SharedStoreTransactions.this.qualify(sql);
+        }
+
+        @Override
+        public void willWrite() {
+            if (transaction instanceof JoinedTransaction joined) { // A manager's transaction always counts.
+                joined.hasStoreWrites = true;
+            }
+        }
+    }
+}

@@ -1,0 +1,205 @@
+package dev.reknit.runtime.durable;
+
+import dev.reknit.FaultToleranceException;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.shared.SharedObject;
+import dev.reknit.runtime.durable.shared.VersionedStore.Claim;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.time.Daemons;
+import java.lang.ref.WeakReference;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the messages of one {@link Outbox} of a {@link SharedObject}. The database has the schedule, so any process
+ * may deliver, and loading or calling the object neither starts nor delays an attempt. The handler runs under a claim,
+ * without any lock. If the claim is lost meanwhile, the attempt is not recorded. Thread-safe.
+ */
+final class SharedDelivery<T> {
+    /** Bounds the threads that the search for due messages starts. */
+    private static final int MAX_RESUMED = 1_000;
+
+    private static final AtomicInteger RUNNING = new AtomicInteger();
+
+    private final Outbox<T> outbox;
+    private final SharedObject owner;
+    private final String field;
+    private final String name;
+    private final String store;
+    private final Environment environment;
+
+    /** Whether to look for a message again. Guarded by this, as are the next three. */
+    private boolean due;
+
+    /** Whether the store has listed the object, which it may have done in error. */
+    private boolean isListed;
+
+    private int awaitedFailures = -1;
+    private @Nullable Thread worker;
+
+    /** Records the last attempt, if that is still to be done. Confined to the worker. */
+    private @Nullable Runnable unrecorded;
+
+    SharedDelivery(Outbox<T> outbox, SharedObject owner, ObjectContext context, String field) {
+        this.outbox = outbox;
+        this.owner = owner;
+        this.field = field;
+        this.name = context.toString();
+        this.store = context.store().toString();
+        this.environment = context.store().environment();
+    }
+
+    /** Delivers the messages that are due. */
+    synchronized void begin() {
+        due = true;
+        if (worker == null) {
+            Thread created = Daemons.create("reknit-outbox " + name + "." + field, this::run);
+            created.setContextClassLoader(
+                    owner.object().getClass().getClassLoader()); // The handler is the application's.
+            created.start();
+            worker = created;
+            RUNNING.incrementAndGet();
+        }
+    }
+
+    /** As {@link #begin}, because the store has listed the object. It does so again if this has no thread left. */
+    synchronized void resume() {
+        if (worker == null && RUNNING.get() < MAX_RESUMED) {
+            isListed = true;
+            begin();
+        }
+    }
+
+    private synchronized void backoffElapsed(int failures) {
+        awaitedFailures = failures;
+        begin();
+    }
+
+    /** Waits for the running deliveries. An interrupt ends the wait, and is preserved. */
+    void await(long millis) {
+        Thread running;
+        synchronized (this) {
+            running = worker;
+        }
+        try {
+            if (running != null && running != Thread.currentThread()) {
+                running.join(millis);
+            }
+        } catch (InterruptedException kept) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    <R> R read(Supplier<R> read) {
+        return owner.readCommitted(read);
+    }
+
+    private void run() {
+        boolean hasEnded = false;
+        try (Environment.Binding here = environment.bind()) {
+            while (!hasEnded) {
+                deliverDue();
+                hasEnded = endUnlessDue();
+            }
+        } catch (FaultToleranceException | IllegalStateException unavailable) {
+            // The store lists the outbox again, for this process or another.
+        } finally {
+            if (!hasEnded) {
+                end();
+            }
+        }
+    }
+
+    private synchronized boolean endUnlessDue() {
+        if (!due) {
+            end();
+        }
+        return !due;
+    }
+
+    private synchronized void end() {
+        worker = null;
+        RUNNING.decrementAndGet();
+    }
+
+    private void deliverDue() {
+        boolean mayBeUnlisted;
+        int awaited;
+        synchronized (this) {
+            due = false;
+            mayBeUnlisted = isListed;
+            awaited = awaitedFailures;
+            isListed = false;
+            awaitedFailures = -1;
+        }
+        record();
+        Claim claim = owner.claim(field, awaited);
+        if (claim == null && mayBeUnlisted) {
+            owner.relistOutboxes();
+            claim = owner.claim(field, awaited);
+        }
+        while (claim != null) {
+            T message = owner.readCommitted(outbox::next);
+            if (message == null || owner.isClosed()) {
+                owner.relistOutboxes();
+                return;
+            }
+            unrecorded = attempt(claim, message);
+            record();
+            claim = owner.claim(field, -1);
+        }
+    }
+
+    /** A delivery that is not recorded is repeated, so a failure to record it keeps it for the next run. */
+    private void record() {
+        if (unrecorded != null) {
+            unrecorded.run();
+            unrecorded = null;
+        }
+    }
+
+    /** Calls the handler, and returns the task that records the outcome. */
+    private Runnable attempt(Claim claim, T message) {
+        try {
+            outbox.handler().deliver(message);
+            return () -> owner.attempted(claim, 0, 0, () -> Delivered.delivered(owner.object(), field));
+        } catch (Throwable failure) {
+            return () -> owner.locked(() -> failed(claim, failure)).run();
+        }
+    }
+
+    /** Records a failed attempt with the row locked, and returns the task that follows the commit. */
+    private Runnable failed(Claim claim, Throwable failure) {
+        Object self = owner.object();
+        int attempts = Math.max(claim.failures(), outbox.failedAttempts()) + 1;
+        if (attempts >= outbox.maxAttempts()) {
+            String id = UUID.randomUUID().toString();
+            return !owner.attempted(claim, 0, 0, () -> Delivered.dead(self, field, id, Delivery.describe(failure)))
+                    ? () -> {}
+                    : () -> environment.publish(
+                            StoreCode.OUTBOX_DEAD_LETTER.at(store, name, field, id, attempts, failure));
+        }
+        long delay = Delivery.backoffNanos(attempts);
+        Runnable count = outbox.hasAttemptLimit() ? () -> Delivered.failed(self, field) : () -> {};
+        return !owner.attempted(claim, attempts, delay, count)
+                ? () -> {}
+                : () -> {
+                    var unused = environment.scheduler().schedule(delay, retry(new WeakReference<>(this), attempts));
+                    environment.publish(new StoreEvent.Undelivered(name, store, field, attempts, delay, failure));
+                };
+    }
+
+    /** The timer does not keep the object in memory: the store lists it when it is due. */
+    private static Runnable retry(WeakReference<SharedDelivery<?>> delivery, int failures) {
+        return () -> {
+            SharedDelivery<?> alive = delivery.get();
+            if (alive != null) {
+                alive.backoffElapsed(failures);
+            }
+        };
+    }
+}

@@ -1,0 +1,10 @@
+package dev.reknit.runtime.durable.context;
+
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.Participant;
+
+/** The journal of one store as a participant, which can also leave the commit of its record to somebody else. */
+public interface StagedParticipant extends Participant {
+    /** Appends the changes as an ordinary commit record. {@link #finish} or {@link #takeBack} follows. */
+    void stage(AtomicUnit unit);
+}

@@ -1,0 +1,161 @@
+package dev.reknit.runtime.durable.shared;
+
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.durable.shared.VersionedStore.Image;
+import dev.reknit.runtime.durable.shared.VersionedStore.Transaction;
+import dev.reknit.runtime.durable.shared.VersionedStore.Version;
+import dev.reknit.runtime.state.Residence;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The shared objects of one outermost call, with a transaction for each of their stores. An object keeps its row lock and
+ * its Java lock until the call is complete, because a call around it may still roll it back. For one thread.
+ */
+final class SharedCall implements Residence.Completion {
+    /** The number of calls that this thread has open. A factory or a save of a referenced object adds one. */
+    private static final ThreadLocal<int[]> OPEN = ThreadLocal.withInitial(() -> new int[1]);
+
+    private final @Nullable AtomicUnit unit;
+    private final List<Rows> stores = new ArrayList<>(1);
+
+    /** An object as the call has found it. */
+    private record Locked(SharedObject object, Image image, long writes, boolean hadUnlogged) {}
+
+    SharedCall(@Nullable AtomicUnit unit) {
+        this.unit = unit;
+        OPEN.get()[0]++;
+    }
+
+    /** Returns that of this thread's outermost call, which completes it. */
+    static SharedCall ofThread() {
+        if (Residence.Completion.current() instanceof SharedCall running) {
+            return running;
+        }
+        SharedCall begun = new SharedCall(AtomicUnit.current());
+        Residence.Completion.set(begun);
+        return begun;
+    }
+
+    /** Returns this thread's transaction in a store; null if it has none. */
+    static @Nullable Transaction running(VersionedStore store) {
+        Rows rows = Residence.Completion.current() instanceof SharedCall call ? call.find(store) : null;
+        return rows == null ? null : rows.transaction;
+    }
+
+    /** Returns whether this thread holds no connection and no row, which another call could be waiting for. */
+    boolean holdsNothing() {
+        return stores.isEmpty() && OPEN.get()[0] == 1 && (unit == null || unit.outer() == null);
+    }
+
+    private @Nullable Rows find(VersionedStore store) {
+        for (Rows each : stores) {
+            if (each.store == store) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    Rows in(VersionedStore store) {
+        Rows known = find(store);
+        if (known == null) {
+            known = new Rows(store);
+            stores.add(known);
+        }
+        return known;
+    }
+
+    @Override
+    public void complete(boolean isRolledBack) {
+        try {
+            if (!isRolledBack) {
+                stores.forEach(Rows::commitRest);
+            }
+        } finally {
+            OPEN.get()[0]--;
+            stores.forEach(Rows::close);
+        }
+    }
+
+    /** The objects of one store. */
+    final class Rows {
+        private final VersionedStore store;
+        private final Transaction transaction;
+        private final List<Locked> objects = new ArrayList<>(2);
+
+        /** Whether the transaction was asked to write the images. */
+        private boolean isSent;
+
+        /** Whether the images have the state of the objects, and the database has that of the images. */
+        private boolean isCommitted;
+
+        private Rows(VersionedStore store) {
+            this.store = store;
+            this.transaction = store.begin(unit);
+        }
+
+        Transaction transaction() {
+            return transaction;
+        }
+
+        /** Adds an object that is up to date with its locked row. */
+        void add(SharedObject object, Version version, Image image) {
+            transaction.add(version, image);
+            objects.add(new Locked(object, image, image.writes(), object.hasUnlogged()));
+        }
+
+        /** Commits, unless that was attempted. Only writes, if the rows are locked in the application's transaction. */
+        void send() {
+            if (!isSent) {
+                isSent = true;
+                objects.forEach(each -> each.image.setWaiting(each.object.outboxesWithMessages()));
+                if (transaction.outer() != null) {
+                    transaction.write();
+                } else {
+                    transaction.commit();
+                }
+            }
+        }
+
+        /** Notes that the unit has committed. */
+        void committed() {
+            isCommitted = true;
+            if (transaction.outer() != null) {
+                transaction.committed();
+            }
+        }
+
+        /** Commits what no participant has: the changes of a call that is not atomic, and those of a recovery. */
+        private void commitRest() {
+            if (isSent || transaction.outer() != null) {
+                return;
+            }
+            if (unit == null) {
+                objects.forEach(each -> each.object.logUnlogged());
+            } else if (unit.size() > 0) {
+                return; // The unit has committed elsewhere, and nothing may fail it now.
+            }
+            send();
+            isCommitted = true;
+        }
+
+        /** An object whose changes are not known to be committed is reloaded by its next use. */
+        private void close() {
+            try {
+                for (Locked each : objects) {
+                    if (!isCommitted
+                            && (isSent
+                                    || each.image.writes() != each.writes
+                                    || (each.object.hasUnlogged() && !each.hadUnlogged && unit == null))) {
+                        each.image.discard();
+                    }
+                }
+                transaction.close();
+            } finally {
+                objects.forEach(each -> each.object.unlock());
+            }
+        }
+    }
+}

@@ -1,0 +1,510 @@
+package dev.reknit.runtime.durable.shared;
+
+import dev.reknit.FaultToleranceException;
+import dev.reknit.LockTimeoutException;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.atomic.Participant;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.changes.BetweenCalls;
+import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.checkpoint.CheckpointRequests;
+import dev.reknit.runtime.durable.context.MovableObject;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.ObjectExtension;
+import dev.reknit.runtime.durable.context.StagedParticipant;
+import dev.reknit.runtime.durable.lifecycle.CachedObject;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.outbox.OutboxFields;
+import dev.reknit.runtime.durable.shared.VersionedStore.Claim;
+import dev.reknit.runtime.durable.shared.VersionedStore.Image;
+import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
+import dev.reknit.runtime.durable.shared.VersionedStore.Version;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.Waiter;
+import dev.reknit.runtime.store.IoThread;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.time.Nanos;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This process's copy of an object that {@code Checkpoints.get} has loaded from a shared store.
+ *
+ * <p>Every call waits for the same things in the same order: a connection, the object's row, and its Java lock. If the
+ * row has another version than the copy, the {@link ObjectCopy} is reloaded in place. The {@link SharedCall} commits and
+ * unlocks. Checkpoints and deliveries write in the same way, so nothing reaches the database without the row lock.
+ *
+ * <p>A getter reads the version without a lock, and takes the Java lock only to reload. Thread-safe.
+ */
+public final class SharedObject implements MovableObject, ObjectExtension, CachedObject, CheckpointRequests {
+    private static final Executor BACKGROUND = IoThread.pool("reknit-shared-checkpoints", 4);
+
+    private static final long REFERENCE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final SharedHome home;
+    private final VersionedStore store;
+    private final Subject subject;
+    private final Identity identity;
+    private final Object self;
+    private final InstanceLock lock;
+    private final Pins pins = new Pins();
+    private final ObjectCopy copy;
+
+    /** Lets one call at a time queue for the row, so that a busy object does not occupy all connections. */
+    private final Semaphore queue = new Semaphore(1, true);
+
+    private final AtomicBoolean fileRequested = new AtomicBoolean();
+
+    /** The thread whose call has the row and the lock, and that call's transaction. */
+    private volatile @Nullable Thread holder;
+
+    private SharedCall.@Nullable Rows rows;
+
+    SharedObject(SharedHome home, VersionedStore store, Subject subject, DurableObject durable, Image image) {
+        this.home = home;
+        this.store = store;
+        this.subject = subject;
+        this.identity = durable.identity();
+        this.self = Objects.requireNonNull(durable.object());
+        this.lock = durable.lock();
+        this.copy = new ObjectCopy(home, durable, image, this);
+        lock.residence(this);
+    }
+
+    // ---- calls
+
+    @Override
+    public void enter(long limitNanos, Runnable takeLock) {
+        if (copy.hasEnded()) {
+            takeLock.run(); // The call may read, and is rejected if it writes.
+        } else {
+            enter(SharedCall.ofThread(), limitNanos < 0 ? store.timeoutNanos() : limitNanos, takeLock);
+        }
+    }
+
+    private void enter(SharedCall call, long limitNanos, Runnable takeLock) {
+        Pins.suspendedFor(() -> {
+            long requests = copy.requests();
+            Version version = lockRow(call, limitNanos);
+            takeLock.run();
+            update(version, requests);
+            if (!copy.hasEnded()) {
+                SharedCall.Rows own = call.in(store);
+                own.add(this, version, copy.image());
+                rows = own;
+                holder = Thread.currentThread();
+            }
+        });
+    }
+
+    /** The waiter lets a thread find a deadlock that also involves locks of this process. */
+    private Version lockRow(SharedCall call, long limitNanos) {
+        long began = System.nanoTime();
+        boolean queues = call.holdsNothing();
+        try (Waiter waiter = Waiter.begin(() -> holder, () -> "waits for " + identity)) {
+            if (queues && !Semaphores.await(queue, limitNanos)) {
+                throw new LockTimeoutException("A call has waited " + Nanos.text(limitNanos) + " for " + identity
+                        + ", behind other calls of this process. The call is rejected. Retry it, or raise"
+                        + " @Atomic(lockTimeout) for an atomic method and reknit.store.<name>.timeout for others");
+            }
+            try {
+                long left = Math.max(0, limitNanos - (System.nanoTime() - began));
+                return call.in(store).transaction().lock(subject, copy.image(), left);
+            } finally {
+                if (queues) {
+                    queue.release();
+                }
+            }
+        }
+    }
+
+    /** The caller holds the lock. */
+    private void update(Version version, long requests) {
+        if (!copy.hasEnded() && !version.isIn(copy.image())) {
+            if (!pins.exclusively(store.timeoutNanos(), () -> copy.reload(version.open()))) {
+                throw new LockTimeoutException(
+                        identity + " has to be reloaded, but a method that only reads it has been" + " running for "
+                                + Nanos.text(store.timeoutNanos()) + ". Try again when that has returned");
+            }
+        }
+        copy.confirmed(requests);
+    }
+
+    @Override
+    public boolean isRetained() {
+        return holder == Thread.currentThread();
+    }
+
+    /** Ends what {@link #enter} has begun. */
+    void unlock() {
+        rows = null;
+        holder = null;
+        lock.unlock();
+    }
+
+    @Override
+    public int rank() {
+        return 31 * identity.name().hashCode() + Objects.hashCode(identity.key());
+    }
+
+    @Override
+    public Participant participant(StagedParticipant journal) {
+        return new SharedParticipant(this, Objects.requireNonNull(rows), journal);
+    }
+
+    @Override
+    public <T> T locked(Supplier<T> task) {
+        return locked(store.timeoutNanos(), task);
+    }
+
+    private <T> T locked(long limitNanos, Supplier<T> task) {
+        if (lock.isHeldByCurrentThread() || copy.hasEnded()) {
+            return task.get();
+        }
+        try (Environment.Binding here = home.environment().bind()) {
+            SharedCall call = new SharedCall(null);
+            boolean isRolledBack = true;
+            try {
+                enter(call, limitNanos, this::awaitLock);
+                T result = task.get();
+                isRolledBack = false;
+                return result;
+            } finally {
+                if (!isRetained() && lock.isHeldByCurrentThread()) {
+                    lock.unlock();
+                }
+                call.complete(isRolledBack);
+            }
+        }
+    }
+
+    private void awaitLock() {
+        if (!lock.await()) {
+            throw stillHeld();
+        }
+    }
+
+    private LockTimeoutException stillHeld() {
+        return new LockTimeoutException(identity + " has to be reloaded, but another thread still holds it. Try again");
+    }
+
+    boolean hasUnlogged() {
+        return copy.durable().unsaved().pending().hasUnlogged();
+    }
+
+    /** Logs the changes that no journaled call has, because another process may have the next call. */
+    void logUnlogged() {
+        if (hasUnlogged() && copy.findChanges(false)) {
+            copy.durable().calls().save();
+        }
+    }
+
+    // ---- reads
+
+    @Override
+    public void acquireAndPin() {
+        while (true) {
+            Version version = refresh();
+            while (!pins.tryPin()) {
+                Pins.suspendedFor(pins::awaitReload);
+            }
+            if (version == null || version.isIn(copy.image()) || copy.hasEnded()) {
+                return;
+            }
+            pins.unpin();
+        }
+    }
+
+    @Override
+    public void unpin() {
+        pins.unpin();
+    }
+
+    @Override
+    public boolean isUsedByThisThread() {
+        return lock.isHeldByCurrentThread() || pins.isPinnedByThisThread();
+    }
+
+    /** Reads the latest committed state, after the running call of this process has ended. */
+    public <T extends @Nullable Object> T readCommitted(Supplier<T> read) {
+        if (lock.isHeldByCurrentThread()) {
+            return read.get();
+        }
+        while (true) {
+            Version version = refresh();
+            awaitLock();
+            try {
+                if (version == null || version.isIn(copy.image()) || copy.hasEnded()) {
+                    return read.get();
+                }
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    /**
+     * Reads the version, and reloads if necessary. The caller checks the result once no reload can interfere.
+     *
+     * @return null if the object has ended
+     */
+    private @Nullable Version refresh() {
+        if (copy.hasEnded()) {
+            return null;
+        }
+        long requests = copy.requests();
+        Image known = copy.image();
+        Version version = store.read(subject, known, SharedCall.running(store));
+        if (version.isIn(copy.image())) {
+            copy.confirmed(requests);
+        } else if (!version.isReadable()) {
+            locked(() -> true); // The large files must not change while they are read.
+        } else {
+            Pins.suspendedFor(() -> reloadUnlessReplaced(known, version, requests));
+        }
+        return version;
+    }
+
+    /** A call that has the lock reloads by itself, and may be waiting for this thread afterwards. */
+    private void reloadUnlessReplaced(Image known, Version version, long requests) {
+        if (!Pins.await(() -> copy.image() != known || lock.tryLock(), store.timeoutNanos())) {
+            throw stillHeld();
+        }
+        if (lock.isHeldByCurrentThread()) {
+            try {
+                if (copy.image() == known) {
+                    update(version, requests);
+                }
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    // ---- checkpoints
+
+    @Override
+    public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean needed) {
+        if (reason == CheckpointReason.ASKED && isRetained() && UndoLog.current() == null) {
+            checkpoint(reason, needed); // The caller waits for it with the row locked.
+            return CompletableFuture.completedFuture(null);
+        }
+        if (reason == CheckpointReason.LOG_SIZE && fileRequested.getAndSet(true)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.runAsync(() -> checkpointOrReport(reason, needed), BACKGROUND);
+    }
+
+    @Override
+    public boolean isRequested() {
+        return fileRequested.get();
+    }
+
+    private void checkpointOrReport(CheckpointReason reason, boolean needed) {
+        try {
+            checkpoint(reason, needed);
+        } catch (StoreException failure) {
+            if (reason != CheckpointReason.ASKED && !home.isClosed()) {
+                ObjectContext context = copy.durable().context();
+                context.store().failed(context, failure);
+            }
+            throw failure;
+        } finally {
+            if (reason == CheckpointReason.LOG_SIZE) {
+                fileRequested.set(false);
+            }
+        }
+    }
+
+    /** Each call has committed its changes. So only those from outside of calls need a save, and no file. */
+    private void checkpoint(CheckpointReason reason, boolean needed) {
+        DurableObject durable = copy.durable();
+        switch (reason) {
+            case LEFT_ALONE, RELEASED, SHUTDOWN -> saveOutsideChanges();
+            default -> {
+                if (needed
+                        || reason == CheckpointReason.LOG_SIZE
+                        || durable.context().measures().changes() > 0
+                        || durable.unsaved().mayHaveChanged()) {
+                    locked(() -> writeFile(reason, needed));
+                }
+            }
+        }
+    }
+
+    private boolean writeFile(CheckpointReason reason, boolean needed) {
+        DurableObject durable = copy.durable();
+        boolean isDue = reason != CheckpointReason.LOG_SIZE || durable.calls().needsFile();
+        if (needed || (isDue && !copy.hasEnded())) {
+            durable.checkpointer().writeNow(self, reason, needed);
+        }
+        return isDue;
+    }
+
+    private void saveOutsideChanges() {
+        if (BetweenCalls.run(lock, () -> !copy.image().isDiscarded() && copy.findChanges(true))) {
+            locked(() -> {
+                if (copy.findChanges(true)) {
+                    copy.durable().calls().save();
+                }
+                return true;
+            });
+        }
+    }
+
+    @Override
+    public boolean trySaveConstructed() {
+        try {
+            return !lock.isHeldByCurrentThread()
+                    && locked(REFERENCE_WAIT_NANOS, () -> {
+                        if (copy.durable().calls().isOnlyConstructed()) {
+                            copy.durable().calls().commitWholeState();
+                        }
+                        return true;
+                    });
+        } catch (LockTimeoutException busy) {
+            return false;
+        }
+    }
+
+    /** Commits the records that were appended after the transaction, and then runs a task. Any later call does so too. */
+    void commitLater(Runnable then) {
+        BACKGROUND.execute(() -> {
+            try {
+                if (locked(this::isRetained)) {
+                    then.run();
+                }
+            } catch (FaultToleranceException unavailable) {
+                // The decider keeps the outcome, and the next load asks for it.
+            }
+        });
+    }
+
+    // ---- outboxes
+
+    Set<String> outboxesWithMessages() {
+        OutboxFields fields = OutboxFields.of(copy.durable().type());
+        if (fields.isEmpty()) {
+            return Set.of();
+        }
+        Set<String> waiting = new HashSet<>();
+        fields.forEach(self, (outbox, field) -> {
+            if (outbox.size() > 0) {
+                waiting.add(field);
+            }
+        });
+        return waiting;
+    }
+
+    /** As {@link VersionedStore#claim}; null also once the object has ended. */
+    public @Nullable Claim claim(String outbox, int awaitedFailures) {
+        return copy.hasEnded() ? null : store.claim(subject.member(), outbox, awaitedFailures);
+    }
+
+    /** Commits a change of the outbox with {@link VersionedStore.Transaction#attempted}; false if the claim is lost. */
+    public boolean attempted(Claim claim, int failures, long delayNanos, Runnable change) {
+        return locked(() -> {
+            boolean isCurrent = rows != null && rows.transaction().attempted(copy.image(), claim, failures, delayNanos);
+            if (isCurrent) {
+                change.run();
+            }
+            return isCurrent;
+        });
+    }
+
+    /** Makes the store's list of waiting outboxes agree with the state. */
+    public void relistOutboxes() {
+        locked(() -> {
+            if (rows != null) {
+                rows.transaction().relistOutboxes(copy.image());
+            }
+            return true;
+        });
+    }
+
+    // ---- life cycle
+
+    @Override
+    public void recovered(boolean foundAny) {
+        copy.recovered(outboxesWithMessages());
+    }
+
+    @Override
+    public void constructorReturned() {
+        copy.constructed().constructorReturned();
+    }
+
+    @Override
+    public void factoryReturned() {
+        copy.constructed().factoryReturned();
+    }
+
+    @Override
+    public boolean reloads() {
+        return !copy.hasEnded();
+    }
+
+    @Override
+    public void release() {
+        if (!copy.hasEnded()) {
+            copy.durable().context().extensions().forEach(ObjectExtension::releasing);
+            saveOutsideChanges();
+            copy.end(identity + " was released; get it again to continue from its saved state");
+        }
+    }
+
+    ObjectCopy copy() {
+        return copy;
+    }
+
+    // ---- the cache
+
+    @Override
+    public Object object() {
+        return self;
+    }
+
+    @Override
+    public boolean isClosed() {
+        return copy.hasEnded();
+    }
+
+    @Override
+    public long stateBytes() {
+        return copy.durable().unsaved().volume().stateBytes();
+    }
+
+    @Override
+    public void requested(Object key, Function<Object, ?> factory) {
+        copy.constructedBy(key, factory);
+    }
+
+    @Override
+    public void obtained() {
+        copy.requested();
+    }
+
+    @Override
+    public boolean exists() {
+        if (!isUsedByThisThread()) {
+            acquireAndPin();
+            unpin();
+        }
+        return copy.exists();
+    }
+
+    @Override
+    public void evicted() {
+        var unused = request(CheckpointReason.RELEASED, false);
+    }
+}

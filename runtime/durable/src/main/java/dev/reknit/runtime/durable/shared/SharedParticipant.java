@@ -1,0 +1,127 @@
+package dev.reknit.runtime.durable.shared;
+
+import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.OuterTransaction;
+import dev.reknit.runtime.atomic.Participant;
+import dev.reknit.runtime.durable.context.StagedParticipant;
+import dev.reknit.runtime.durable.shared.VersionedStore.CommitUnknownException;
+import dev.reknit.runtime.store.StoreException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of one shared object in an atomic unit. Usually all participants are in one SQL transaction, and each stages
+ * an ordinary commit record. Only a transaction in another database needs two phases: the objects commit prepared
+ * records, and whoever loads them asks that database for the outcome. For the thread of the unit.
+ */
+final class SharedParticipant implements Participant {
+    private final SharedObject object;
+    private final SharedCall.Rows rows;
+    private final StagedParticipant journal;
+    private boolean isTwoPhase;
+    private @Nullable CommitUnknownException unknown;
+    private volatile boolean settled;
+
+    SharedParticipant(SharedObject object, SharedCall.Rows rows, StagedParticipant journal) {
+        this.object = object;
+        this.rows = rows;
+        this.journal = journal;
+        if (rows.transaction().outer() != null) {
+            rows.transaction().willWrite();
+        }
+    }
+
+    @Override
+    public String name() {
+        return journal.name();
+    }
+
+    private boolean isBeside(Participant other) {
+        return other instanceof SharedParticipant shared && shared.rows == rows;
+    }
+
+    @Override
+    public void prepare(AtomicUnit unit, Participant decides) {
+        OuterTransaction outer = rows.transaction().outer();
+        if (outer != null ? decides == outer : isBeside(decides)) {
+            journal.stage(unit);
+        } else if (outer == null && decides instanceof OuterTransaction) {
+            isTwoPhase = true;
+            journal.prepare(unit, decides);
+        } else {
+            throw refused(unit, decides);
+        }
+    }
+
+    /** The decider's row exists by now, so a process that loads a prepared record waits for the outcome. */
+    @Override
+    public void awaitPrepared(AtomicUnit unit) {
+        try {
+            if (isTwoPhase || rows.transaction().outer() != null) {
+                rows.send();
+            }
+        } catch (CommitUnknownException unprepared) {
+            throw new StoreException(
+                    unit + " was rolled back, because " + name() + " could not be prepared: " + unprepared.getMessage(),
+                    null);
+        }
+    }
+
+    @Override
+    public void decide(AtomicUnit unit, List<Participant> prepared) {
+        for (Participant each : prepared) {
+            if (!isBeside(each)) {
+                throw refused(unit, each);
+            }
+        }
+        journal.stage(unit);
+        try {
+            rows.send();
+            finish(unit);
+        } catch (CommitUnknownException unanswered) {
+            unknown = unanswered;
+        }
+    }
+
+    private RefusedCallException refused(AtomicUnit unit, Participant other) {
+        return new RefusedCallException(
+                unit + " was rolled back: it has changed " + name() + " of a shared store together"
+                        + " with " + other.name()
+                        + ", and the two have no transaction in common. Keep all objects in that shared"
+                        + " store and obtain them by Checkpoints.get, or call the method in a transaction that writes a row"
+                        + " through an AtomicDataSource");
+    }
+
+    @Override
+    public void awaitDecision(AtomicUnit unit) {
+        if (unknown != null) {
+            throw unknown;
+        }
+    }
+
+    @Override
+    public void finish(AtomicUnit unit) {
+        rows.committed();
+        journal.finish(unit);
+        if (isTwoPhase) {
+            object.commitLater(() -> settled = true);
+        } else {
+            settled = true;
+        }
+    }
+
+    @Override
+    public boolean isSettled() {
+        return settled;
+    }
+
+    @Override
+    public void takeBack(AtomicUnit unit) {
+        journal.takeBack(unit);
+    }
+
+    /** The next use of the object reloads it, and so finds the outcome. */
+    @Override
+    public void doubt(AtomicUnit unit) {}
+}

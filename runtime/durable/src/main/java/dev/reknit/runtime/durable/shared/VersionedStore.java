@@ -1,0 +1,150 @@
+package dev.reknit.runtime.durable.shared;
+
+import dev.reknit.OutcomeUnknownException;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.OuterTransaction;
+import dev.reknit.runtime.store.SharedStore;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shared store whose database arbitrates between processes. Nobody owns an object between calls: each process has an
+ * {@link Image} of it, a call locks the object's row, and a read compares the row's version with that of the image.
+ *
+ * <p>All methods throw a {@link StoreException} if the database stays unavailable, or another process keeps the object
+ * that it has constructed with {@code new}. Thread-safe, except for {@link Transaction}.
+ */
+public interface VersionedStore extends SharedStore {
+    /**
+     * An object, with the facts about its class that the store needs.
+     *
+     * @param formerNames of the class; a state under one of them moves to the current name
+     */
+    record Subject(Member member, List<String> formerNames, boolean hasOutbox) {}
+
+    /**
+     * Returns the latest committed version of an object, without a lock.
+     *
+     * @param known the image of this process; its files are not read again if it is current
+     * @param running the transaction of this thread, whose connection may be used
+     */
+    Version read(Subject object, @Nullable Image known, @Nullable Transaction running);
+
+    /** Creates a transaction, which connects at its first lock. It joins the database transaction of a unit. */
+    Transaction begin(@Nullable AtomicUnit unit);
+
+    /** Returns how long a call that is not atomic waits for an object. */
+    long timeoutNanos();
+
+    /**
+     * Reserves the next message of an outbox for this process.
+     *
+     * @param awaitedFailures the number of failures whose backoff the caller has waited for, or -1
+     * @return null if no message is due, or another process is delivering
+     */
+    @Nullable
+    Claim claim(Member object, String outbox, int awaitedFailures);
+
+    /**
+     * The right to deliver the next message of an outbox. It ends with the lease of the process.
+     *
+     * @param token changes with each recorded attempt, so it identifies the message
+     * @param failures the failed attempts of that message, in all processes
+     */
+    record Claim(String outbox, long token, int failures) {}
+
+    /** A committed state of an object, as one statement has seen it. */
+    interface Version {
+        /** Returns whether an image has this state, or one that was committed after the statement began. */
+        boolean isIn(Image image);
+
+        /** Returns whether {@link #open} and a recovery need no further statement, or the row is locked. */
+        boolean isReadable();
+
+        /** Opens the files of this state. */
+        Image open();
+    }
+
+    /** The files of an object at one version. Writes stay in memory until a {@link Transaction} commits them. */
+    interface Image {
+        Store store();
+
+        /** Notes that the object is recovered, and which of its outboxes have messages. */
+        void recovered(Set<String> outboxes);
+
+        /** Sets the outboxes that have messages, for the next commit. */
+        void setWaiting(Set<String> outboxes);
+
+        /** Returns a number that rises with each write. */
+        long writes();
+
+        /** Makes it match no version any more, because it has writes that may never be committed. */
+        void discard();
+
+        boolean isDiscarded();
+    }
+
+    /** One SQL transaction, with the row locks of an outermost call. For one thread. */
+    interface Transaction extends AutoCloseable {
+        /**
+         * Locks the row of an object, and creates the row if there is none.
+         *
+         * @param limitNanos how long to wait for other calls
+         * @throws dev.reknit.LockTimeoutException after that time
+         * @throws dev.reknit.CheckpointDeadlockException if the database has found a deadlock
+         */
+        Version lock(Subject object, @Nullable Image known, long limitNanos);
+
+        /** Adds the image of a locked version, whose writes this transaction commits. */
+        void add(Version locked, Image image);
+
+        /** Returns the application's transaction if the rows are locked in that; otherwise null. */
+        @Nullable
+        OuterTransaction outer();
+
+        /** Announces a write to the {@link #outer} transaction, so that it decides the unit. */
+        void willWrite();
+
+        /** Writes the images in the {@link #outer} transaction. They are discarded unless {@link #committed} follows. */
+        void write();
+
+        /** Notes that the {@link #outer} transaction has committed. */
+        void committed();
+
+        /**
+         * Commits the writes of all images, and unlocks the rows. Not for an {@link #outer} transaction. If it fails, the
+         * images with writes are discarded.
+         *
+         * @throws CommitUnknownException if it may have committed
+         */
+        void commit();
+
+        /**
+         * Records a delivery attempt with the commit, unless another process has recorded one since the claim.
+         *
+         * @param failures of the next message; 0 if the claimed one has left the queue
+         * @param delayNanos the backoff; 0 keeps the claim for the next message
+         * @return false if the claim is out of date
+         */
+        boolean attempted(Image image, Claim claim, int failures, long delayNanos);
+
+        /** Has the commit correct the list of an object's outboxes that wait for delivery. */
+        void relistOutboxes(Image image);
+
+        /** Unlocks the rows, unless they belong to an {@link #outer} transaction. Does not throw. */
+        @Override
+        void close();
+    }
+
+    /** A commit got no answer. Its cause is an {@link OutcomeUnknownException}, so that no policy repeats the call. */
+    final class CommitUnknownException extends StoreException {
+        private static final long serialVersionUID = 1;
+
+        public CommitUnknownException(String message, Exception failure) {
+            super(message, new OutcomeUnknownException("Checkpointed", "The commit got no answer", failure));
+        }
+    }
+}
