@@ -89,10 +89,19 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
         try (Connection connection = source.getConnection()) {
             connection.clearWarnings(); // The first use joins the unit.
         } catch (SQLException failure) {
-            if (!reaching.isEmpty()) {
+            if (!reaching.isEmpty() || !isStoreAvailable()) {
                 throw failure;
             }
             missed.put(source, System.nanoTime());
+        }
+    }
+
+    private boolean isStoreAvailable() {
+        try {
+            return database.once(database.attemptMillis())
+                    .execute((connection, again) -> Sql.number(connection, "select 1") == 1);
+        } catch (IOException down) {
+            return false;
         }
     }
 
@@ -125,11 +134,14 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
             return false;
         }
         try {
+            store.lease().renewedTerm(); // Another process may have deleted it after a pause.
             return Sql.number(
                             connection,
                             qualify("select count(*) from reknit_lease where name = ?"),
                             store.lease().name())
                     > 0;
+        } catch (IOException unavailable) {
+            throw new SQLException(unavailable.getMessage(), unavailable);
         } catch (SQLException e) {
             if (dialect == Dialect.POSTGRESQL || SqlAdvice.isPassing(e)) {
                 throw e;

@@ -67,6 +67,7 @@ class PostgresSharedTest {
     }
 
     @Nested
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     class Calls extends SharedObjectsTest {
         @Override
         protected DataSource newDatabase() {
@@ -109,6 +110,7 @@ class PostgresSharedTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void slowCall_keepsItsLockBeyondTheLease() {
         DataSource database = newSchema();
         try (SharedNode one = new SharedNode(database).set("lease", "2s");

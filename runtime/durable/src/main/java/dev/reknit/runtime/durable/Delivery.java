@@ -7,7 +7,8 @@ import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
-import dev.reknit.runtime.durable.shared.SharedObject;
+import dev.reknit.runtime.durable.outbox.SharedDelivery;
+import dev.reknit.runtime.durable.outbox.SharedOutboxes;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.StoreException;
@@ -74,11 +75,11 @@ public final class Delivery<T> {
                 1, 1, idleMillis, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> thread(self, task));
         thread.allowCoreThreadTimeOut(true);
         Delivery<T> earlier = outbox.delivery();
-        this.shared = !(owner.lock().residence() instanceof SharedObject object)
+        this.shared = !(owner.lock().residence() instanceof SharedOutboxes object)
                 ? null
                 : earlier != null && earlier.shared != null
                         ? earlier.shared
-                        : new SharedDelivery<>(outbox, object, owner, field);
+                        : new SharedDelivery<>(new Queued<>(outbox, self, field), object, owner, field);
     }
 
     /** Returns the deliveries of an object's outboxes; none unless the object is ready. */
@@ -276,12 +277,57 @@ public final class Delivery<T> {
                 owner.toString(), owner.store().toString(), field, attempts, delay, failure));
     }
 
-    static long backoffNanos(int failures) {
+    private static long backoffNanos(int failures) {
         return Math.min(LONGEST_DELAY_NANOS, FIRST_DELAY_NANOS << Math.min(failures - 1, 10));
     }
 
     /** Returns the text of a failure for a dead letter. */
-    static String describe(Throwable failure) {
+    private static String describe(Throwable failure) {
         return String.format("%.1000s", failure);
+    }
+
+    /** An outbox as a {@link SharedDelivery} sees it. */
+    private record Queued<T>(Outbox<T> outbox, Object self, String field) implements SharedDelivery.Messages<T> {
+        @Override
+        public @Nullable T next() {
+            return outbox.next();
+        }
+
+        @Override
+        public void deliver(T message) throws Exception {
+            outbox.handler().deliver(message);
+        }
+
+        @Override
+        public int failedAttempts() {
+            return outbox.failedAttempts();
+        }
+
+        @Override
+        public int maxAttempts() {
+            return outbox.maxAttempts();
+        }
+
+        @Override
+        public long backoffNanos(int failures) {
+            return Delivery.backoffNanos(failures);
+        }
+
+        @Override
+        public void recordDelivery() {
+            Delivered.delivered(self, field);
+        }
+
+        @Override
+        public void recordFailure() {
+            if (outbox.hasAttemptLimit()) {
+                Delivered.failed(self, field);
+            }
+        }
+
+        @Override
+        public void recordDeadLetter(String id, Throwable failure) {
+            Delivered.dead(self, field, id, describe(failure));
+        }
     }
 }

@@ -110,8 +110,7 @@ final class LogScope extends Scope {
      *
      * @param self null if the method is static
      * @param unit this thread's transaction, or a new one that ends with this scope
-     * @throws IllegalStateException if the transaction is new and a scope is already open, whose rollback could undo
-     *     the committed transaction
+     * @throws IllegalStateException if the transaction is new, and the rollback of an open scope could undo it
      */
     static Scope open(
             CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments, HeldLocks unit) {
@@ -695,13 +694,11 @@ final class LogScope extends Scope {
             unverified = null;
         }
         log.close(outerEpoch, outerNewborn);
+        if (held != null) {
+            log.leave(held, heldBefore); // The outermost scope of a transaction has no lock.
+        }
         if (depth == 0) {
-            if (held != null) {
-                held.leave(heldBefore);
-            }
             log.ended(undone);
-        } else if (held != null) {
-            log.leave(held, heldBefore);
         }
         if (wrong != null) {
             throw wrong;

@@ -15,6 +15,7 @@ import dev.reknit.runtime.durable.context.StagedParticipant;
 import dev.reknit.runtime.durable.lifecycle.CachedObject;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
+import dev.reknit.runtime.durable.outbox.SharedOutboxes;
 import dev.reknit.runtime.durable.shared.VersionedStore.Claim;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A getter reads the version without a lock, and takes the Java lock only to reload. Thread-safe.
  */
-public final class SharedObject implements MovableObject, ObjectExtension, CachedObject, CheckpointRequests {
+final class SharedObject implements MovableObject, ObjectExtension, CachedObject, CheckpointRequests, SharedOutboxes {
     private static final Executor BACKGROUND = IoThread.pool("reknit-shared-checkpoints", 4);
 
     private static final long REFERENCE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -235,7 +236,7 @@ public final class SharedObject implements MovableObject, ObjectExtension, Cache
         return lock.isHeldByCurrentThread() || pins.isPinnedByThisThread();
     }
 
-    /** Reads the latest committed state, after the running call of this process has ended. */
+    @Override
     public <T extends @Nullable Object> T readCommitted(Supplier<T> read) {
         if (lock.isHeldByCurrentThread()) {
             return read.get();
@@ -406,23 +407,38 @@ public final class SharedObject implements MovableObject, ObjectExtension, Cache
         return waiting;
     }
 
-    /** As {@link VersionedStore#claim}; null also once the object has ended. */
-    public @Nullable Claim claim(String outbox, int awaitedFailures) {
-        return copy.hasEnded() ? null : store.claim(subject.member(), outbox, awaitedFailures);
+    @Override
+    public @Nullable Turn claim(String outbox, int awaitedFailures) {
+        Claim claim = copy.hasEnded() ? null : store.claim(subject.member(), outbox, awaitedFailures);
+        return claim == null ? null : new Claimed(claim);
     }
 
-    /** Commits a change of the outbox with {@link VersionedStore.Transaction#attempted}; false if the claim is lost. */
-    public boolean attempted(Claim claim, int failures, long delayNanos, Runnable change) {
-        return locked(() -> {
-            boolean isCurrent = rows != null && rows.transaction().attempted(copy.image(), claim, failures, delayNanos);
-            if (isCurrent) {
-                change.run();
-            }
-            return isCurrent;
-        });
+    private final class Claimed implements Turn {
+        private final Claim claim;
+
+        Claimed(Claim claim) {
+            this.claim = claim;
+        }
+
+        @Override
+        public int failures() {
+            return claim.failures();
+        }
+
+        @Override
+        public boolean attempted(int failures, long delayNanos, Runnable change) {
+            return locked(() -> {
+                boolean isCurrent =
+                        rows != null && rows.transaction().attempted(copy.image(), claim, failures, delayNanos);
+                if (isCurrent) {
+                    change.run();
+                }
+                return isCurrent;
+            });
+        }
     }
 
-    /** Makes the store's list of waiting outboxes agree with the state. */
+    @Override
     public void relistOutboxes() {
         locked(() -> {
             if (rows != null) {

@@ -1,10 +1,8 @@
-package dev.reknit.runtime.durable;
+package dev.reknit.runtime.durable.outbox;
 
 import dev.reknit.FaultToleranceException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.context.ObjectContext;
-import dev.reknit.runtime.durable.shared.SharedObject;
-import dev.reknit.runtime.durable.shared.VersionedStore.Claim;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.time.Daemons;
@@ -15,18 +13,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers the messages of one {@link Outbox} of a {@link SharedObject}. The database has the schedule, so any process
+ * Delivers the messages of one outbox of a shared object. The database has the schedule, so any process
  * may deliver, and loading or calling the object neither starts nor delays an attempt. The handler runs under a claim,
  * without any lock. If the claim is lost meanwhile, the attempt is not recorded. Thread-safe.
  */
-final class SharedDelivery<T> {
+public final class SharedDelivery<T> {
     /** Bounds the threads that the search for due messages starts. */
     private static final int MAX_RESUMED = 1_000;
 
     private static final AtomicInteger RUNNING = new AtomicInteger();
 
-    private final Outbox<T> outbox;
-    private final SharedObject owner;
+    private final Messages<T> outbox;
+    private final SharedOutboxes owner;
     private final String field;
     private final String name;
     private final String store;
@@ -44,7 +42,27 @@ final class SharedDelivery<T> {
     /** Records the last attempt, if that is still to be done. Confined to the worker. */
     private @Nullable Runnable unrecorded;
 
-    SharedDelivery(Outbox<T> outbox, SharedObject owner, ObjectContext context, String field) {
+    /** The outbox. Reading and recording need the object's lock. */
+    public interface Messages<T> {
+        @Nullable
+        T next();
+
+        void deliver(T message) throws Exception;
+
+        int failedAttempts();
+
+        int maxAttempts();
+
+        long backoffNanos(int failures);
+
+        void recordDelivery();
+
+        void recordFailure();
+
+        void recordDeadLetter(String id, Throwable failure);
+    }
+
+    public SharedDelivery(Messages<T> outbox, SharedOutboxes owner, ObjectContext context, String field) {
         this.outbox = outbox;
         this.owner = owner;
         this.field = field;
@@ -54,7 +72,7 @@ final class SharedDelivery<T> {
     }
 
     /** Delivers the messages that are due. */
-    synchronized void begin() {
+    public synchronized void begin() {
         due = true;
         if (worker == null) {
             Thread created = Daemons.create("reknit-outbox " + name + "." + field, this::run);
@@ -67,7 +85,7 @@ final class SharedDelivery<T> {
     }
 
     /** As {@link #begin}, because the store has listed the object. It does so again if this has no thread left. */
-    synchronized void resume() {
+    public synchronized void resume() {
         if (worker == null && RUNNING.get() < MAX_RESUMED) {
             isListed = true;
             begin();
@@ -80,7 +98,7 @@ final class SharedDelivery<T> {
     }
 
     /** Waits for the running deliveries. An interrupt ends the wait, and is preserved. */
-    void await(long millis) {
+    public void await(long millis) {
         Thread running;
         synchronized (this) {
             running = worker;
@@ -94,7 +112,7 @@ final class SharedDelivery<T> {
         }
     }
 
-    <R> R read(Supplier<R> read) {
+    public <R> R read(Supplier<R> read) {
         return owner.readCommitted(read);
     }
 
@@ -137,7 +155,7 @@ final class SharedDelivery<T> {
             awaitedFailures = -1;
         }
         record();
-        Claim claim = owner.claim(field, awaited);
+        SharedOutboxes.Turn claim = owner.claim(field, awaited);
         if (claim == null && mayBeUnlisted) {
             owner.relistOutboxes();
             claim = owner.claim(field, awaited);
@@ -163,29 +181,28 @@ final class SharedDelivery<T> {
     }
 
     /** Calls the handler, and returns the task that records the outcome. */
-    private Runnable attempt(Claim claim, T message) {
+    private Runnable attempt(SharedOutboxes.Turn claim, T message) {
         try {
-            outbox.handler().deliver(message);
-            return () -> owner.attempted(claim, 0, 0, () -> Delivered.delivered(owner.object(), field));
+            outbox.deliver(message);
+            return () -> claim.attempted(0, 0, outbox::recordDelivery);
         } catch (Throwable failure) {
             return () -> owner.locked(() -> failed(claim, failure)).run();
         }
     }
 
     /** Records a failed attempt with the row locked, and returns the task that follows the commit. */
-    private Runnable failed(Claim claim, Throwable failure) {
-        Object self = owner.object();
+    private Runnable failed(SharedOutboxes.Turn claim, Throwable failure) {
+
         int attempts = Math.max(claim.failures(), outbox.failedAttempts()) + 1;
         if (attempts >= outbox.maxAttempts()) {
             String id = UUID.randomUUID().toString();
-            return !owner.attempted(claim, 0, 0, () -> Delivered.dead(self, field, id, Delivery.describe(failure)))
+            return !claim.attempted(0, 0, () -> outbox.recordDeadLetter(id, failure))
                     ? () -> {}
                     : () -> environment.publish(
                             StoreCode.OUTBOX_DEAD_LETTER.at(store, name, field, id, attempts, failure));
         }
-        long delay = Delivery.backoffNanos(attempts);
-        Runnable count = outbox.hasAttemptLimit() ? () -> Delivered.failed(self, field) : () -> {};
-        return !owner.attempted(claim, attempts, delay, count)
+        long delay = outbox.backoffNanos(attempts);
+        return !claim.attempted(attempts, delay, outbox::recordFailure)
                 ? () -> {}
                 : () -> {
                     var unused = environment.scheduler().schedule(delay, retry(new WeakReference<>(this), attempts));
