@@ -11,6 +11,7 @@ import dev.reknit.jdbc.Instance;
 import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.Wallet;
 import dev.reknit.jdbc.WovenClasses;
+import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.RestorePoint;
 import dev.reknit.runtime.durable.RestorePoints;
@@ -249,6 +250,25 @@ public class SharedObjectsTest {
         assertThat(constructed.add(2)).isEqualTo(3);
         Checkpoints.release(constructed);
         assertThat(waiting.join()).isEqualTo(7);
+    }
+
+    /** The statements of the earlier version are played by the test. */
+    @Test
+    void processOfAnEarlierVersion_handsItsObjectOver_andIsFenced() {
+        one.get("ann").add(1);
+        sql.update("update reknit_file set name = 'shared' where size = 0");
+        sql.update(
+                "insert into reknit_lease (name, token, holder, process, expires) values ('process old', 1, 'old', '', ?)",
+                Leases.FENCED - 2);
+        sql.update("update reknit_object set owner = 'process old', movable = true");
+        CompletableFuture<Long> waiting = other.start(() -> other.get("ann").add(2));
+        Instance.await(() -> count("reknit_object where asked = 'process old'") == 1);
+        assertThat(waiting).isNotDone();
+        sql.update("update reknit_object set owner = waiter, version = version + 1, asked = '', waiter = ''");
+        assertThat(waiting.join()).isEqualTo(3);
+        assertThat(count("reknit_file where name = 'shared'")).isZero();
+        assertThat(count("reknit_object o join reknit_lease l on l.name = o.owner where l.expires = " + Leases.FENCED))
+                .isOne();
     }
 
     @Test

@@ -49,9 +49,6 @@ final class ObjectCopy {
     private volatile @Nullable Function<Object, ?> factory;
     private volatile boolean ended;
 
-    /** Whether the object was removed, and has not been saved since. */
-    private volatile boolean removed;
-
     /** Whether the state in memory is still that of the constructor. */
     private boolean pristine;
 
@@ -91,7 +88,7 @@ final class ObjectCopy {
                 end(removed(former.identity()));
                 return;
             }
-            removed = !isSaved && (removed || wasSaved);
+
             successor.context().extend(extension);
             successor.origin().succeed(former.origin());
             store.claims().claim(successor);
@@ -197,11 +194,6 @@ final class ObjectCopy {
         if (earlierRequests > confirmedRequests.get()) {
             confirmedRequests.accumulateAndGet(earlierRequests, Math::max);
         }
-    }
-
-    /** Returns false if the object has ended, or only stands in for one that was removed. */
-    boolean exists() {
-        return !hasEnded() && (!removed || durable.checkpointer().isUsed());
     }
 
     // ---- the end

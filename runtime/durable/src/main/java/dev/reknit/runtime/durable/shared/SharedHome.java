@@ -354,8 +354,7 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     @Override
     public boolean remove(DurableClass type, Identity identity) {
-        SharedObject live = copy(identity);
-        boolean existed = exists(type, identity) || (live != null && live.exists());
+        boolean existed = exists(type, identity);
         delete(type.identities(identity.key()));
         return existed;
     }

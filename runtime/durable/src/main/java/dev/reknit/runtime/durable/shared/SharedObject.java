@@ -497,7 +497,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     @Override
     public long stateBytes() {
-        return copy.durable().unsaved().volume().stateBytes();
+        return copy.durable().unsaved().volume().estimatedStateBytes();
     }
 
     @Override
@@ -511,12 +511,13 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     }
 
     @Override
-    public boolean exists() {
-        if (!isUsedByThisThread()) {
-            acquireAndPin();
-            unpin();
-        }
-        return copy.exists();
+    public boolean isRemovableElsewhere() {
+        return true;
+    }
+
+    @Override
+    public boolean isBeingSaved() {
+        return lock.isHeldByCurrentThread();
     }
 
     @Override
