@@ -2,7 +2,6 @@ package dev.reknit.runtime.durable.replica;
 
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
-import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.encoding.Saveable;
@@ -45,11 +44,8 @@ public final class DurableTransfer implements StateTransfer {
             target.lock().unlock();
         }
         CheckpointWriter.checkOutsideCalls();
-        CheckpointWriter.join(MovableObject.whileHere(
-                to,
-                () -> Objects.requireNonNull(DurableObject.of(to))
-                        .checkpointer()
-                        .request(CheckpointReason.ASKED, true)));
+        CheckpointWriter.join(
+                Objects.requireNonNull(DurableObject.of(to)).checkpointer().request(CheckpointReason.ASKED, true));
     }
 
     private static StateImage image(DurableObject source) throws InterruptedException {
