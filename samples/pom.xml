@@ -23,6 +23,7 @@
         <module>distributed-file-store</module>
         <module>file-backup</module>
         <module>bank-transfer</module>
+        <module>two-phase-commit</module>
         <module>load-balancer</module>
         <module>shop</module>
     </modules>

@@ -148,6 +148,11 @@ final class ConnectionOrder implements PoolOrder.Pool {
         });
     }
 
+    /** Returns this thread's reservation to the pool, if it has one. */
+    void release() {
+        holdings.get().release();
+    }
+
     /** Counts a connection that this thread has opened. The caller decrements the result when that is closed. */
     AtomicInteger opened() {
         AtomicInteger open = holdings.get().open;

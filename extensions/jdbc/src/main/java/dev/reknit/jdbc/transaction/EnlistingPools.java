@@ -132,6 +132,7 @@ public final class EnlistingPools {
 
     /** As {@link Coordinator#outside}. */
     public <T> T outside(TransactionSource source, Sql.Work<T> work) throws SQLException {
+        releaseReserved(); // It may hold the pool's last connection.
         try {
             Transaction running = manager.suspend();
             try (Connection connection = source.target().getConnection()) {

@@ -427,7 +427,7 @@ public final class JoinedConnection implements InvocationHandler {
                 transaction.closing(this);
             } else if (!isSplit(true) && unit != null && unit.isCalling() && !isExplicit() && mayHaveWritten()) {
                 unit.failCall(JoinedTransaction.NOT_COMMITTED);
-            } else if (unit == null && isUsed()) {
+            } else if (unit == null && isUsed() && source.beginsTransactions()) {
                 source.foreign().closedUncommitted();
             }
         } finally {

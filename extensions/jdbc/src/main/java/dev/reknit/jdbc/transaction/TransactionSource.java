@@ -58,6 +58,8 @@ public final class TransactionSource {
     /** Whether connections come with auto-commit off. */
     private volatile boolean beginsTransactions;
 
+    private volatile boolean isRetired;
+
     /** Set if this data source stores the decisions of a Jakarta manager's transactions. */
     private volatile @Nullable Coordinator coordinator;
 
@@ -82,6 +84,15 @@ public final class TransactionSource {
         static Registry of(Environment environment) {
             return environment.part(Registry.class, unused -> new Registry(new CopyOnWriteArrayList<>()));
         }
+
+        boolean hasBegun() {
+            for (TransactionSource each : sources) {
+                if (!each.begun.get().isEmpty()) {
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
     /** Returns the sources of an environment whose pools are open, the latest first. */
@@ -99,6 +110,7 @@ public final class TransactionSource {
 
     /** Removes it from {@link #all}, because its pool closes. */
     public void retire() {
+        isRetired = true;
         registry.sources().remove(this);
         pools.remove(order);
     }
@@ -116,7 +128,7 @@ public final class TransactionSource {
     private final class Transactions implements Deciders.Source {
         @Override
         public @Nullable OuterTransaction current() {
-            Coordinator manager = coordinator;
+            Coordinator manager = isRetired ? null : coordinator; // A successor may have wrapped the same manager.
             OuterTransaction managed = manager == null ? null : manager.current();
             if (managed != null) {
                 return managed;
@@ -141,7 +153,8 @@ public final class TransactionSource {
 
         @Override
         public void rejectForeignTransaction(Site method) {
-            if (registry.sources().contains(TransactionSource.this)) {
+            // A connection that still has auto-commit off belongs to a Spring transaction that has completed.
+            if (!isRetired && !registry.hasBegun()) {
                 foreign.reject(method, coordinator() != null);
             }
         }
@@ -204,6 +217,7 @@ public final class TransactionSource {
     public <T> T outside(Sql.Work<T> work) throws SQLException {
         Coordinator manager = coordinator();
         if (manager != null) {
+            order.release();
             return manager.outside(this, work);
         }
         if (HikariOverflow.supports(target)) { // It has no tenants, and this works even if it is exhausted.
@@ -213,7 +227,7 @@ public final class TransactionSource {
                 throw new SQLException(failure.getMessage(), failure);
             }
         }
-        try (Connection connection = target.getConnection()) {
+        try (Connection connection = order.open(null)) {
             return work.run(connection);
         }
     }
