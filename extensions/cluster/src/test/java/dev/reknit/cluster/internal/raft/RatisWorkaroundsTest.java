@@ -2,6 +2,7 @@ package dev.reknit.cluster.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.reknit.cluster.Stock;
 import dev.reknit.cluster.TestCluster;
@@ -12,12 +13,14 @@ import dev.reknit.cluster.internal.protocol.Peer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
@@ -30,8 +33,6 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
-import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -137,21 +138,13 @@ class RatisWorkaroundsTest {
             cluster.start("b");
             stock.put("bolt", 1);
             Node node = cluster.member("a").node();
-            RaftServer.Division member = node.member();
-            try {
-                member.getRaftServer()
-                        .snapshotManagement(SnapshotManagementRequest.newCreate(
-                                ClientId.randomId(),
-                                member.getId(),
-                                member.getGroup().getGroupId(),
-                                1,
-                                500));
-            } catch (TimeoutIOException busyMachine) {
-                // Its timer has fired already, so the next request meets none.
-            }
-            stock.put("bolt", 1);
             long applied = node.machine().applied().getIndex();
-            cluster.member("a").state().beforeSnapshot(() -> Waiting.pass(600));
+            AtomicBoolean fired = new AtomicBoolean();
+            cluster.member("a").state().beforeSnapshot(() -> {
+                if (!fired.getAndSet(true)) {
+                    assertDoesNotThrow(() -> fireSnapshotTimer(node.member()));
+                }
+            });
 
             node.save();
 
@@ -166,6 +159,16 @@ class RatisWorkaroundsTest {
                     .extracting(each -> String.valueOf(each.getString("path")))
                     .anyMatch(each -> each.startsWith(folder.toString()) && each.contains("log_inprogress"));
         }
+    }
+
+    /** Does what the timer of any earlier request does. */
+    private static void fireSnapshotTimer(RaftServer.Division member) throws ReflectiveOperationException {
+        Method getter = member.getClass().getDeclaredMethod("getSnapshotRequestHandler");
+        getter.setAccessible(true);
+        Object handler = getter.invoke(member);
+        Method timeout = handler.getClass().getDeclaredMethod("timeout");
+        timeout.setAccessible(true);
+        timeout.invoke(handler);
     }
 
     private static boolean leaderAwaitsTruncation() {
