@@ -58,7 +58,7 @@ public final class DoubtsCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
-    /** What the user knows of one. */
+    /** The operator's decision for one transaction. */
     private static final class Answer {
         @Option(
                 names = {"--commit", "--keep"},

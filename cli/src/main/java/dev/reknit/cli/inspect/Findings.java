@@ -23,12 +23,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is wrong with a store: with the bytes of its files, and with what they say of each other and of its objects.
+ * The result of checking a store: its checksums, the consistency of its files, and whether its objects can be
+ * recovered.
  *
- * @param missing checkpoints and packs that the log says are there and that are not
+ * @param missing the checkpoints and packs that the journal refers to and that do not exist
  * @param lost the objects that cannot be recovered
  * @param gaps for each other object whose commits build on a missing checkpoint, a sentence with the remedy
- * @param unknown why the last three are not known; null if they are
+ * @param unknown the reason why the last three could not be determined; null if they were
  */
 public record Findings(
         Verification verification,
@@ -45,7 +46,7 @@ public record Findings(
                     ? Holdings.of(store).index()
                     : null;
             if (damaged != null && PackSalvage.isNeeded(damaged, verification.snapshots())) {
-                // Gaps show once the packs are repaired.
+                // Gaps can be detected only after the packs are repaired.
                 return new Findings(
                         verification.withPackedStart(),
                         unknownTo(verification, found.missing()),
@@ -80,7 +81,7 @@ public record Findings(
                 .toList();
     }
 
-    /** A checkpoint that is there and cannot be told for one is a flaw already. */
+    /** Leaves out checkpoints that exist but are unreadable, since the verification has already reported them. */
     private static List<Flaw> unknownTo(Verification verification, List<Flaw> missing) {
         Set<String> known = verification.flaws().stream().map(Flaw::file).collect(Collectors.toSet());
         return missing.stream().filter(each -> !known.contains(each.file())).toList();
@@ -95,7 +96,7 @@ public record Findings(
         return isDamaged() ? ExitCode.FOUND : unknown != null ? ExitCode.CANNOT : 0;
     }
 
-    /** What is damaged, missing or lost, in words. */
+    /** Returns one sentence for each damaged file, missing file and lost object. */
     public List<String> damage() {
         List<String> damage = new ArrayList<>();
         verification.flaws().stream()

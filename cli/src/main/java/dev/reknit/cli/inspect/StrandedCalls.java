@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * What a store has beyond that which the other place has of it.
+ * The data of a store that its standby has not received.
  *
  * @param reach the last position that both have
- * @param calls journaled and atomic ones, and removals
- * @param checkpoints the numbers of those that may have more
+ * @param calls the number of journaled calls, atomic calls and removals after that position
+ * @param checkpoints the numbers of the checkpoints that may contain later changes
  */
 public record StrandedCalls(long reach, long calls, List<Long> checkpoints) {
     public static StoreView view(String place, KeyArguments arguments) {
@@ -39,7 +39,7 @@ public record StrandedCalls(long reach, long calls, List<Long> checkpoints) {
                 shown.accept(event);
             }
         }));
-        // One that is acknowledged has a record behind its position.
+        // An acknowledged checkpoint is followed by a record after its position.
         List<Long> checkpoints = store.snapshots().stream()
                 .filter(each -> each.position() >= reach && store.durable() > reach)
                 .map(Snapshot::number)

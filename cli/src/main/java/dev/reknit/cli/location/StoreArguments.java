@@ -13,9 +13,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Which store a command is about. */
+/** The argument that selects the store of a command. */
 public class StoreArguments extends KeyArguments {
-    /** In a store that is in use, what was being written may look like damage; real damage looks the same each time. */
+    /**
+     * How often a store in use is read. A write in progress can look like damage, but only real damage is the same each
+     * time.
+     */
     public static final int LOOKS = 5;
 
     @Spec(Spec.Target.MIXEE)
@@ -29,7 +32,7 @@ public class StoreArguments extends KeyArguments {
                     + " named default.")
     private String place = "reknit-store";
 
-    /** Where the store is. */
+    /** Returns the location of the store. */
     public StorePlace place() {
         return new StorePlace(place);
     }
@@ -39,7 +42,7 @@ public class StoreArguments extends KeyArguments {
         return place.matches("\\d{1,18}") ? Long.valueOf(place) : null;
     }
 
-    /** The store as it is now, without its lock: another process may have it open. */
+    /** Returns a view of the current state of the store. Takes no lock, so another process may have it open. */
     public final StoreView view() {
         return view(place());
     }
@@ -61,7 +64,7 @@ public class StoreArguments extends KeyArguments {
         return view;
     }
 
-    /** Says on standard error if a store has become a cluster, so that nobody takes its files for today's. */
+    /** Warns on standard error if the store has been converted to a cluster, since its own files are then outdated. */
     public final void warnOfCluster(StorePlace store) {
         String warning = ClusterFiles.warning(store.pathIfAny());
         if (warning != null) {
@@ -73,7 +76,7 @@ public class StoreArguments extends KeyArguments {
         return view.flaw() != null && view.flaw().kind() == Flaw.Kind.DAMAGED;
     }
 
-    /** What is wrong with the log, in words; null if it is not damaged. */
+    /** Describes the damage to the journal; returns null if there is none. */
     public final @Nullable String damage(StoreView view) {
         return isDamaged(view)
                 ? "The journal is damaged after position " + view.durable()
@@ -81,7 +84,7 @@ public class StoreArguments extends KeyArguments {
                 : null;
     }
 
-    /** Says what is wrong with the log, and returns the exit code for that. */
+    /** Prints the damage to the journal, if any, and returns the matching exit code. */
     public final int told(StoreView view, PrintWriter out) {
         String damage = damage(view);
         if (damage == null) {

@@ -45,8 +45,8 @@ public record StorePlace(Location location) {
     }
 
     /**
-     * Returns the place for a suggested command: without a password, but with the store's name. Call it only for a store
-     * that exists, since a {@code #} could otherwise be part of the password.
+     * Returns the place for a suggested command: without a password, but with the store's name. Call it only for a
+     * store that exists, since a {@code #} could otherwise be part of the password.
      */
     public String forCommand() {
         int mark = location instanceof Location.Remote ? text().indexOf('#') : -1;
@@ -66,7 +66,7 @@ public record StorePlace(Location location) {
                         .anyMatch(each -> each.scheme().equals(url.scheme()));
     }
 
-    /** The store, which has to be there, to be looked at; another process may have it open. */
+    /** Opens the existing store read-only; another process may have it open. */
     public Folder look() {
         FolderLocator locator = locator();
         return locator == null ? new ReadOnlyFolder(existing()) : locator.look(text());
@@ -90,7 +90,7 @@ public record StorePlace(Location location) {
         }
     }
 
-    /** Who has what in the database of the store. */
+    /** Returns the holders of the stores and locks in the store's database. */
     public List<FolderLocator.Held> held() {
         FolderLocator locator = locator();
         if (locator == null) {
@@ -100,7 +100,7 @@ public record StorePlace(Location location) {
         return locator.held(text());
     }
 
-    /** The objects of a store that several processes share, each with a place of its own; empty if all are in this one. */
+    /** Returns the objects of a shared store, each with its own location; empty for any other store. */
     public Map<Identity, StorePlace> objects() {
         FolderLocator locator = locator();
         Map<Identity, StorePlace> objects = new LinkedHashMap<>();
@@ -130,7 +130,7 @@ public record StorePlace(Location location) {
         return null;
     }
 
-    /** The store, which has to be there, to be changed. */
+    /** Opens the existing store for writing. */
     public Folder open() {
         FolderLocator locator = locator();
         if (locator == null) {
@@ -143,13 +143,13 @@ public record StorePlace(Location location) {
         }
     }
 
-    /** A place for a new store. */
+    /** Opens the location for writing, and creates it if necessary. */
     public Folder create() {
         FolderLocator locator = locator();
         return locator == null ? DiskFolder.open(path()) : locator.open(text());
     }
 
-    /** The folder; null if it is on no disk. */
+    /** Returns the folder; null if the store is not on a disk. */
     @Nullable
     public Path pathIfAny() {
         return locator() == null ? path() : null;
@@ -203,7 +203,7 @@ public record StorePlace(Location location) {
                 .anyMatch(each -> StoreLayout.isData(each) || StoreLayout.isBounds(each));
     }
 
-    /** What is there, and the stores one level below, where the user may have meant one of them. */
+    /** Describes a folder that is not a store, and suggests any stores directly below it. */
     private static String instead(Path folder) throws IOException {
         String ofCluster = ClusterFiles.instead(folder);
         if (ofCluster != null) {

@@ -11,12 +11,12 @@ import java.util.Map;
 /**
  * A repair that is staged and verified, and that has not changed the store yet.
  *
- * @param steps what it does, in sentences
- * @param losses what is lost for good, in sentences; empty if nothing is
+ * @param steps the actions, in sentences
+ * @param losses the permanent losses, in sentences; empty if there are none
  * @param lost the objects of which nothing usable is left
  * @param restored the damaged files whose data comes from a copy, each with the number of the backup; 0 for a site
- * @param after the state of the store once it is committed
- * @param weight about how many objects lose data, to compare plans
+ * @param after the state of the store once the repair is committed
+ * @param weight the estimated number of objects that lose data, used to compare plans
  */
 public record RepairPlan(
         StagedFolder staged,

@@ -33,11 +33,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a store of durable objects back, or one of them, and verifies it.
+ * Restores a store of durable objects, or one of its objects, and verifies the result.
  *
- * @param backup what is restored; the newest if there is a moment
- * @param at null for what the backup has
- * @param object null for all
+ * @param backup the backup to restore; for a point-in-time restore, the newest one
+ * @param at the point in time; null for the state in the backup
+ * @param object selects the object; null for the whole store
  */
 public record StoreRestoration(
         StoreRestore restore,
@@ -50,10 +50,10 @@ public record StoreRestoration(
     private static final int PASSES = 4;
 
     /**
-     * What was done.
+     * The result of a restore.
      *
-     * @param objects empty if it was the whole store
-     * @param warnings what may be missing
+     * @param objects the restored objects; empty if the whole store was restored
+     * @param warnings descriptions of changes that may be missing
      * @param lastCall the time of the newest call in the log, after a point-in-time restore of the whole store
      * @param pausesRuns whether the store is known to have workflow runs that wait for an operator
      */
@@ -139,7 +139,7 @@ public record StoreRestoration(
         }
     }
 
-    /** Whether a time is asked for of which no backup knows. */
+    /** Returns whether the requested time is later than the newest backup. */
     public boolean isBehindTheBackups() {
         return at != null && at.position() == Long.MAX_VALUE && at.end().isAfter(backup.ended());
     }
@@ -153,7 +153,7 @@ public record StoreRestoration(
         return List.of();
     }
 
-    /** A folder with other things than a store is never emptied. */
+    /** Rejects a target that is in use. A folder that holds anything other than a store is never emptied. */
     public static void checkIsFree(@Nullable Path folder, boolean replace) throws IOException {
         if (folder == null || !Files.exists(folder)) {
             return;

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds stores by the url of their database, and their names behind {@code #}.
+ * Finds stores by the URL of their database, with the store's name after a {@code #}.
  *
  * @hidden Internal; not part of the API.
  */

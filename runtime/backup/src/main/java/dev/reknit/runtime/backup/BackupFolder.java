@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A read-only view of a store's files in a backup. For one thread at a time. */
+/** A read-only view of a store's files in a backup. Not thread-safe. */
 final class BackupFolder extends ReadFolder {
     private static final byte[] ZEROS = new byte[8 << 10];
     private static final long MAX_CACHED_BYTES =
@@ -42,8 +42,8 @@ final class BackupFolder extends ReadFolder {
     }
 
     /**
-     * Saves downloads: a chunk in a pack up to the given one is taken from the store's own file, if the bytes there have
-     * the chunk's hash. The content stays exactly that of the backup.
+     * Saves downloads: a chunk in a pack up to the given one is taken from the store's own file, if the bytes there
+     * have the chunk's hash. The content stays exactly that of the backup.
      */
     BackupFolder preferring(Folder store, long lastPack) {
         original = store;

@@ -177,7 +177,10 @@ public final class BackupRepository implements AutoCloseable {
         }
     }
 
-    /** Declares that this place is meant to be a repository, even for those who {@linkplain #expect expect} another. */
+    /**
+     * Marks this location as a repository on purpose, so that clients which {@linkplain #expect expect} another
+     * repository accept it.
+     */
     public void initialize() {
         attempt("initialize the repository", () -> {
             BackupNumbers.mark(folder, BackupFile.INITIALIZED);

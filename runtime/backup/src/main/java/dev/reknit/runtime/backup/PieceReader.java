@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads chunks, and checks each against its hash. For one thread. */
+/** Reads chunks, and checks each against its hash. Not thread-safe. */
 final class PieceReader implements AutoCloseable {
     private static final int MOST_OPEN = 16;
 

@@ -57,7 +57,9 @@ public final class AtomicUnit extends HeldLocks {
 
     private boolean failsCall;
 
-    /** A nested method that failed after it had updated rows, so that neither its rows nor its objects were rolled back. */
+    /**
+     * A nested method that failed after it had updated rows, so that neither its rows nor its objects were rolled back.
+     */
     private @Nullable Site halfway;
 
     /**
@@ -97,7 +99,7 @@ public final class AtomicUnit extends HeldLocks {
      *
      * @hidden Internal; not part of the API.
      */
-    @SuppressWarnings("unchecked") // Its equal is of the same class.
+    @SuppressWarnings("unchecked") // An equal participant has the same class.
     public <P extends Participant> P enlist(P participant) {
         for (Participant each : participants) {
             if (each.equals(participant)) {
@@ -364,7 +366,9 @@ public final class AtomicUnit extends HeldLocks {
         }
     }
 
-    /** Phase two. The prepared participants may commit, and the locks be released, only once the decision is durable. */
+    /**
+     * Phase two. The prepared participants may commit, and the locks be released, only once the decision is durable.
+     */
     private void finish() {
         try {
             decides().awaitDecision(this);

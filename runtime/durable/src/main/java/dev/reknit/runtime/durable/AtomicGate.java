@@ -78,7 +78,8 @@ public final class AtomicGate {
      *
      * @param self the object; null if the method is static
      * @param arguments may be null if none is an object
-     * @throws dev.reknit.FaultToleranceException as {@link CheckpointGate#open(Object, Object[], dev.reknit.runtime.state.HeldLocks)}; the body must not run
+     * @throws dev.reknit.FaultToleranceException as {@link CheckpointGate#open(Object, Object[],
+     *     dev.reknit.runtime.state.HeldLocks)}; the body must not run
      */
     public AtomicCall open(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
         WorkflowBody.refuse(gate);
@@ -130,7 +131,7 @@ public final class AtomicGate {
         return known;
     }
 
-    /** One call of an atomic method. For one thread. */
+    /** One call of an atomic method. Confined to the calling thread. */
     public static final class AtomicCall {
         private final Scope scope;
         private final AtomicUnit unit;
@@ -202,8 +203,9 @@ public final class AtomicGate {
          *
          * @throws dev.reknit.StateCaptureException if a changed object cannot be saved; the call is rolled back
          * @throws IllegalStateException if a changed object cannot take part; the call is rolled back
-         * @throws StoreException if the changes could not be written, and are rolled back; or if the store failed before
-         *     they were durable, so that they stay in memory and their outcome is unknown. The message says which
+         * @throws StoreException if the changes could not be written, and are rolled back; or if the store failed
+         *     before they were durable, so that they stay in memory and their outcome is unknown. The message says
+         *     which
          */
         public void succeeded(@Nullable Object result) {
             if (CopyRules.isCopied(result)) {

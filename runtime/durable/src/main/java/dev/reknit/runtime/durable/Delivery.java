@@ -26,8 +26,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers the messages of one {@link Outbox} in order: waits until the object's changes are durable, calls the handler,
- * and records the outcome as a {@link Delivered} call. Keeps the object reachable while messages wait. Thread-safe.
+ * Delivers the messages of one {@link Outbox} in order: waits until the object's changes are durable, calls the
+ * handler, and records the outcome as a {@link Delivered} call. Keeps the object reachable while messages wait.
+ * Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -52,7 +53,9 @@ public final class Delivery<T> {
     /** Does the work instead if the object is shared; null otherwise. It outlasts the reloads of the object. */
     private final @Nullable SharedDelivery<T> shared;
 
-    /** Whether the thread is to look for messages: one that is added while it finds none is not forgotten. */
+    /**
+     * Whether the thread must scan for messages again. Ensures that a message added during an empty scan is not missed.
+     */
     private final AtomicBoolean due = new AtomicBoolean();
 
     private volatile @Nullable Thread worker;
@@ -141,7 +144,10 @@ public final class Delivery<T> {
         return retries ? Delivered.retried(self, field, id) : Delivered.dropped(self, field, id);
     }
 
-    /** Returns when all messages are delivered, the handler has thrown, or it has taken too long. An interrupt ends the waiting, and is kept. */
+    /**
+     * Returns when all messages are delivered, the handler has thrown, or it has taken too long. An interrupt ends the
+     * waiting, and is kept.
+     */
     public void await() {
         if (shared != null) {
             shared.await(TimeUnit.SECONDS.toMillis(LONGEST_WAIT_SECONDS));

@@ -9,21 +9,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a durable object is known by in its store.
+ * The identity of a durable object in its store.
  *
- * @param name of its class
- * @param key what tells it from the others of that name; null if it is the only one
+ * @param name the stored name of its class
+ * @param key distinguishes it from other objects with that name; null if it is the only one
  * @hidden Internal; not part of the API.
  */
 public record Identity(String name, @Nullable String key) {
-    /** The flag in a record that a key follows the name. */
+    /** The record flag which indicates that a key follows the name. */
     static final int HAS_KEY = 1;
 
     /** By name, then by key; the order of packs. */
     public static final Comparator<Identity> ORDER =
             (one, other) -> LogIndex.compare(one.name, one.key, other.name, other.key);
 
-    /** The same object under another name. */
+    /** Returns an identity with the same key and another name. */
     public Identity named(String other) {
         return new Identity(other, key);
     }
@@ -36,7 +36,7 @@ public record Identity(String name, @Nullable String key) {
         return new LogIndex.Named(name, key);
     }
 
-    /** Returns the identity as shared and replicated stores take it. */
+    /** Converts this to the type that shared and replicated stores use. */
     public Member member() {
         return new Member(name, key);
     }

@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Objects that had checkpoints, and of which a store has nothing that they could be recovered from. They are refused until copies of the files are put
- * back, or they are given up.
+ * Finds and removes lost objects: objects that were saved, but whose state the store can no longer recover. Loading
+ * such an object fails until its files are restored or it is removed.
  *
  * @hidden Internal; not part of the API.
  */
@@ -47,15 +47,15 @@ public final class LostObjects {
     }
 
     /**
-     * What is wrong with the objects of a store beyond the bytes of its files.
+     * The problems of a store that checksums do not reveal.
      *
-     * @param missing the checkpoints and packs that the log says are there and that are not
+     * @param missing the checkpoints and packs that the journal refers to and that do not exist
      * @param lost the objects that cannot be recovered
      */
     public record Findings(List<Flaw> missing, List<Identity> lost) {}
 
     /**
-     * Looks for them, and for missing checkpoints; reads every checkpoint.
+     * Finds the lost objects and the missing checkpoints. Reads every checkpoint.
      *
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be read
      */
@@ -74,7 +74,7 @@ public final class LostObjects {
     }
 
     /**
-     * Looks for them; reads every checkpoint.
+     * Finds the lost objects. Reads every checkpoint.
      *
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be read
      */
@@ -83,10 +83,11 @@ public final class LostObjects {
     }
 
     /**
-     * Gives them up: they begin anew when they are constructed next. Checkpoints of theirs that are left, which build on others that are lost,
-     * are deleted. Those of other objects that are missing are missed no more, and what builds on them is deleted, too.
+     * Removes lost objects with their remaining checkpoints, so that they start empty when they are next constructed.
+     * For all other objects, it drops the references to missing checkpoints, and deletes the checkpoints that build on
+     * those.
      *
-     * @throws dev.reknit.runtime.store.StoreException if that cannot be written
+     * @throws dev.reknit.runtime.store.StoreException if the store cannot be written
      */
     public static void giveUp(Store store, List<Identity> lost) {
         LostObjects all = new LostObjects(store);
@@ -97,7 +98,7 @@ public final class LostObjects {
         owners.forEach(all::missNone);
     }
 
-    /** What builds on a missing checkpoint would make it missed again, and is of no use without it. */
+    /** Deletes the checkpoints that build on a missing one, since they are unusable and would keep referring to it. */
     private void missNone(Identity owner) {
         List<StoredCheckpoint> left = new ArrayList<>();
         for (StoredCheckpoint each : checkpointIndex.of(owner)) {

@@ -39,10 +39,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a store back from its backups, or one object of it, while no program has it open. Nothing of the application runs for that.
+ * Restores a store, or one of its objects, from backups while no application has it open. No application code runs.
  *
- * <p>What is there is not touched until all that replaces it has been read. From then on to the end, programs refuse the store; a restore that was
- * interrupted is run again, {@linkplain #replacing replacing}. What cannot be done is a {@link StoreException}. For one thread.
+ * <p>The target is not modified until all replacement data has been read. From then until the restore is complete,
+ * applications cannot open the store; an interrupted restore must be run again, with {@link #replacing}. Failures are
+ * reported as {@link StoreException}. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -59,10 +60,10 @@ public final class StoreRestore {
     private boolean alone;
 
     /**
-     * Creates one.
+     * Prepares a restore.
      *
-     * @param source where the store was, as {@link Backup#source} has it
-     * @param keys what the store is encrypted with; null if it is not
+     * @param source the original location of the store, as in {@link Backup#source}
+     * @param keys the keys of an encrypted store; null if it is not encrypted
      */
     public StoreRestore(BackupRepository backups, String source, @Nullable KeyProvider keys) {
         this.backups = backups;
@@ -70,19 +71,25 @@ public final class StoreRestore {
         this.keys = keys;
     }
 
-    /** Says whether the target may have a store; not unless told. */
+    /** Sets whether the target may already contain a store. The default is false. */
     public StoreRestore replacing(boolean may) {
         replace = may;
         return this;
     }
 
-    /** Says whether one object goes back without its partners, so that halves of atomic units may be left; not unless told. */
+    /**
+     * Sets whether a single object is restored without the objects that shared transactions with it, which can leave
+     * those transactions half applied. The default is false.
+     */
     public StoreRestore alone(boolean is) {
         alone = is;
         return this;
     }
 
-    /** The restored objects of which a checkpoint is in no backup. Their journaled calls are there; other changes since the backup before may not be. */
+    /**
+     * Returns the restored objects that had a checkpoint which is in no backup. Their journaled calls are restored;
+     * other changes since the preceding backup may be missing.
+     */
     public List<Identity> uncertain() {
         return List.copyOf(uncertain);
     }
@@ -92,7 +99,7 @@ public final class StoreRestore {
         return !isExact;
     }
 
-    /** Puts back all that a backup has; gives the last position of its log. */
+    /** Restores the whole store from a backup, and returns the last position of its journal. */
     public long all(Backup backup, Folder target) {
         BackupRepository.StoreState state = backups.findStore(source, backup::equals, backup::equals);
         if (state == null) {
@@ -123,7 +130,7 @@ public final class StoreRestore {
         }
     }
 
-    /** Puts back all as it was at a moment; gives the last position of its log. */
+    /** Restores the whole store to a point in time, and returns the last position of its journal. */
     public long all(Moment moment, Folder target) {
         List<Backup> all = Archive.backupsOf(backups, source);
         if (moment.isTime() && !all.isEmpty() && all.stream().allMatch(moment::isBefore)) {
@@ -134,7 +141,8 @@ public final class StoreRestore {
             requireComplete(archive, timeline);
             UnfinishedRestore folder = copy(
                     StoreFiles.until(archive.state().history(), timeline.last(), needless(archive, timeline)), target);
-            // The packs and some checkpoints written after the backup are not there, so the log is not to miss them.
+            // Packs and some checkpoints written after the backup are not restored, so the journal must not refer to
+            // them.
             StoreFiles.erase(
                     folder,
                     archive.from() + 1,
@@ -197,7 +205,7 @@ public final class StoreRestore {
                                 || (each.getKey() <= timeline.last() && each.getValue() > timeline.last())));
     }
 
-    /** The snapshots that are no part of the store at the moment. */
+    /** Returns the snapshot files that did not belong to the store at the restored point in time. */
     private Set<String> needless(Archive archive, Timeline timeline) throws IOException {
         Set<String> needless = new HashSet<>(archive.state().history().list());
         archive.state().files().list().forEach(needless::remove);
@@ -251,7 +259,7 @@ public final class StoreRestore {
         return has;
     }
 
-    /** Each piece is checked as it is read. */
+    /** Reads all files in order to verify their chunks. */
     private static void readAll(Folder files) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(CHUNK);
         for (String each : files.list()) {
@@ -264,11 +272,12 @@ public final class StoreRestore {
     }
 
     /**
-     * Puts back one object. In a store that is there, the others stay as they are, but for its partners: each that has taken part in an atomic unit with
-     * it since goes back to just before that, and so on. The moment may be behind the newest backup then. An empty folder becomes a store of this object alone.
+     * Restores one object. In an existing store, other objects are unchanged, except its partners: each object that has
+     * since shared a transaction with it is rolled back to just before that transaction, transitively. The point in
+     * time may then be later than the newest backup. An empty folder becomes a store with only this object.
      *
-     * @param wanted has to be true of exactly one object
-     * @return that one, and behind it its partners
+     * @param wanted must match exactly one object
+     * @return that object, followed by its partners
      */
     public List<Identity> one(Predicate<Identity> wanted, Moment moment, Folder target) {
         try {

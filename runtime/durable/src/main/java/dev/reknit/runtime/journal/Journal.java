@@ -109,7 +109,7 @@ public final class Journal {
         return log;
     }
 
-    // ---- for recovery and checkpoints
+    // ---- recovery and checkpoints
 
     /** As {@link ObjectLog#number}. */
     public long number() {
@@ -275,7 +275,7 @@ public final class Journal {
         log.forgetBefore(position);
     }
 
-    // ---- for calls
+    // ---- calls
 
     /**
      * Begins a call.

@@ -212,10 +212,10 @@ public final class JournalGate {
         }
 
         /**
-         * Notes that all arguments were put.
+         * Notes that all arguments were written. After an exception, the body must not run.
          *
-         * @throws dev.reknit.StateCaptureException if one cannot be saved; the body must not run
-         * @throws StoreException if the store has failed; the same
+         * @throws dev.reknit.StateCaptureException if an argument cannot be saved
+         * @throws StoreException if the store has failed
          */
         public void written() {}
 

@@ -34,7 +34,10 @@ public final class LoggedObject {
     /** The void records, with the positions of their abort records; null before the first. */
     private @Nullable NavigableMap<Long, Long> aborted;
 
-    /** Where the changes of undecided atomic calls end; null before the first. A crash may leave some for ever. */
+    /**
+     * The end positions of the changes of undecided atomic calls; null before the first. After a crash, some may never
+     * be decided.
+     */
     private @Nullable NavigableSet<Long> undecided;
 
     LoggedObject(long number) {

@@ -89,7 +89,7 @@ final class Shipping implements ShippingListener {
             tenure.shipSynchronously();
         }
         shipper = new Shipper(store, site, tenure, environment.clock(), settings.keys(), this);
-        // With a limit, each restart without the site would add as much again to what may be lost.
+        // With a loss limit, each restart without the site would add that limit again to the possible loss.
         needsSite = tenure.isNew() || settings.maxLossNanos() != Long.MAX_VALUE;
         backlog = new Backlog(environment.clock());
         meters = new MeterSet(environment.metrics(), name);

@@ -8,30 +8,27 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How each file of a store begins. Big-endian:
+ * The header of every file of a store. Big-endian:
  *
  * <pre>
  *   0  8  "RKNITLOG", "RKNITSNP", "RKNITPAK" or "RKNITBAK"
- *   8  4  version of the format, 1 to 4
+ *   8  4  format version, 1 to 4
  *  12  4  length of this header in bytes, 128
- *  16  8  id, drawn at random: of the log, the same in all its segments; of the snapshot
- *  24  8  number: of the first record; of the snapshot
- *  32  8  extent: the size of the segment in bytes; the position in the log up to which the snapshot tells all
- *  40  8  when it was created, in milliseconds since 1970-01-01T00:00Z
- *  48  8  check of the key that it is encrypted with; 0 if it is not
- *  56 64  id of that key: its length in bytes, then these in UTF-8, then 0
+ *  16  8  random id of the log (the same in all its segments) or of the snapshot
+ *  24  8  number of the segment's first record, or of the snapshot
+ *  32  8  extent: the size of the segment in bytes, or the log position that the snapshot covers
+ *  40  8  creation time, in milliseconds since 1970-01-01T00:00Z
+ *  48  8  check value of the encryption key; 0 if the file is not encrypted
+ *  56 64  id of that key: its length in bytes, its UTF-8 bytes, then zeros
  * 120  4  0
  * 124  4  CRC32C of bytes 0 to 123
  * </pre>
  *
- * <p>Each version has records that programs which write the one before do not know, and would pass over. So they refuse its files, and a log that is
- * written on goes on in a new segment.
+ * <p>Each version has record types that releases of the previous version would skip. Those releases therefore reject
+ * its files, and a log of an older version continues in a new segment.
  *
- * @param version of the format
- * @param kind what the file is
- * @param id see above, as are the others
- * @param check tells whether a key is the one
- * @param key the id of the key; empty if it is not encrypted
+ * @param check detects a wrong key
+ * @param key the id of the key; empty if the file is not encrypted
  */
 record FileHeader(int version, Kind kind, long id, long number, long extent, long created, long check, String key) {
     static final int BYTES = 128;
@@ -49,7 +46,7 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
 
         private final long magic;
 
-        /** What names of such files end with. */
+        /** The file name suffix of this kind. */
         final String suffix;
 
         Kind(String magic, String suffix) {
@@ -64,7 +61,7 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
         this(VERSION, kind, id, number, extent, created, 0, "");
     }
 
-    /** The same for a file that is encrypted. */
+    /** Returns a copy for an encrypted file. */
     FileHeader with(String otherKey, long otherCheck) {
         return new FileHeader(version, kind, id, number, extent, created, otherCheck, otherKey);
     }
@@ -74,12 +71,12 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
         return Segments.name(number, kind.suffix);
     }
 
-    /** The same with another extent, which says nothing of the key. */
+    /** Returns a copy with another extent, which does not affect the key check. */
     FileHeader with(long otherExtent) {
         return new FileHeader(version, kind, id, number, otherExtent, created, check, key);
     }
 
-    /** What no two files of a store have in common. */
+    /** Returns bytes that are unique among the files of a store. */
     byte[] identity() {
         return ByteBuffer.allocate(3 * Long.BYTES)
                 .putLong(kind.magic)
@@ -106,8 +103,8 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
     /**
      * Reads the header of a file.
      *
-     * @param number the one in the file's name
-     * @return null if there is none, or not this one; {@link #flaw} says what is wrong
+     * @param number the number in the file's name
+     * @return null if the header is missing, invalid or of another file; {@link #flaw} describes the problem
      */
     static @Nullable FileHeader read(DataFile file, Kind kind, long number) throws IOException {
         ByteBuffer bytes = load(file);
@@ -152,7 +149,7 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
                 key);
     }
 
-    /** What is wrong with the header of a file, as the end of a sentence; null if nothing is. */
+    /** Describes the problem with a file's header, as the end of a sentence; returns null if the header is valid. */
     static @Nullable String flaw(DataFile file, Kind kind, long number) throws IOException {
         return flaw(load(file), kind, number);
     }

@@ -5,31 +5,31 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * How one record stands in a file. Big-endian, at a multiple of 8 bytes:
+ * The layout of one record in a file. Big-endian, aligned to 8 bytes:
  *
  * <pre>
  *  0  4  checksum: CRC32C of bytes 4 to the end of the data, xor the salt of the file
  *  4  4  length of the data in bytes
- *  8  8  number of the record; one more than that of the record before
- * 16  4  place: how many records back the one stands that was the last known to be safe when this was written
+ *  8  8  sequence number; one more than that of the previous record
+ * 16  4  place: the distance to the last record that was known to be durable when this one was written
  * 20  1  type, never 0
  * 21  1  form of the data: 1 if it is encrypted, 2 if it is compressed, 3 if it was compressed and then encrypted
  * 22  2  0
  * 24     the data, then 0 to 7 bytes of 0
  * </pre>
  *
- * <p>The place is what tells a torn write from damage. Everything before a batch has been forced when the batch is written, and
- * only one batch is under way at a time. So if a record is missing and a later one is there, either both were in the batch that
- * was cut short by a crash, and nobody was told that it was safe; or the later one says, by its place, that the missing one was
- * safe. (PostgreSQL and RocksDB stop at the first record that is not valid, and cannot tell.)
+ * <p>The place distinguishes a torn write from damage. Only one batch is in flight at a time, and all earlier batches
+ * are fsynced before it is written. If a record is missing and a later one exists, there are two cases. Either both were
+ * in the batch that a crash interrupted, and neither was acknowledged; or the place of the later one shows that the
+ * missing one was durable, which is damage. (PostgreSQL and RocksDB stop at the first invalid record in both cases.)
  *
- * <p>The salt comes from the number that the file's store drew at random, so records of another store, which a record may
- * carry as its data, are not taken for this one's.
+ * <p>The salt derives from the file's random id, so records of another store that are embedded in the data are not
+ * mistaken for records of this one.
  */
 final class Frame {
     static final int HEADER = 24;
 
-    /** The type of the mark that a log which is closed in good order ends with: all before it is safe. */
+    /** The type of the mark that ends a cleanly closed log. All records before it are durable. */
     static final int CLOSED = 255;
 
     /** Forms: see {@link FileCipher} and {@link Packer}. */
@@ -37,10 +37,10 @@ final class Frame {
 
     static final int COMPRESSED = 2;
 
-    /** In the place of {@link #COMPRESSED}, in backups of folders. */
+    /** Used instead of {@link #COMPRESSED} in backups of folders. */
     static final int ZSTANDARD = 4;
 
-    /** The form of a {@link #CLOSED} mark that stands in for a record which could not be read. */
+    /** The form of a {@link #CLOSED} mark that replaces an unreadable record. */
     static final int LOST = 64;
 
     private static final int CHECKSUM = 0;
@@ -59,7 +59,7 @@ final class Frame {
         }
     }
 
-    /** The bytes that a record with so much data takes. */
+    /** Returns the size of a record with the given length of data. */
     static int size(int length) {
         return HEADER + ((length + 7) & -8);
     }
@@ -72,8 +72,8 @@ final class Frame {
     }
 
     /**
-     * Completes a record whose data stands in the buffer already, from {@code at + HEADER} to the buffer's position, which
-     * is moved to the end of the record; its limit is not changed.
+     * Completes a record whose data is already in the buffer, from {@code at + HEADER} to the buffer's position. Moves
+     * the position to the end of the record, and leaves the limit unchanged.
      */
     static void seal(
             ByteBuffer buffer, int at, long sequence, int place, int type, int form, int salt, CRC32C scratch) {
@@ -94,15 +94,15 @@ final class Frame {
                 .putLong(at + PLACE, (long) place << 32 | (long) type << 24 | form << 16);
     }
 
-    /** Gives a record the checksum of what it has now. Moves the position. */
+    /** Recomputes the checksum of a modified record. Moves the position. */
     static void sealAgain(ByteBuffer buffer, int at, int salt, CRC32C scratch) {
         int end = at + HEADER + length(buffer, at);
         buffer.putInt(at + CHECKSUM, checksum(buffer, at, end, scratch) ^ salt);
     }
 
     /**
-     * Whether the checksum of the record at an index, which is in the buffer as a whole, is right. Moves the position, and the
-     * limit to the end of the buffer.
+     * Whether the checksum of the record at an index, which is in the buffer as a whole, is right. Moves the position,
+     * and the limit to the end of the buffer.
      */
     static boolean holds(ByteBuffer buffer, int at, int salt, CRC32C scratch) {
         int stored = buffer.clear().getInt(at + CHECKSUM);

@@ -24,12 +24,12 @@ final class Frames {
 
     private ByteBuffer view;
 
-    /** Begins behind the header, with the record that has this number. */
+    /** Starts after the file header, at the record with the given number. */
     Frames(DataFile file, long end, long id, long first) {
         this(file, end, id, first, ReadAheadBuffer.BYTES);
     }
 
-    /** The same, reading so many bytes at once, or as many as a record has. */
+    /** As the other constructor, with a read-ahead of the given size. A larger record is still read at once. */
     Frames(DataFile file, long end, long id, long first, int bytes) {
         window = new ReadAheadBuffer(file, end, bytes);
         buffer = window.buffer();
@@ -76,12 +76,12 @@ final class Frames {
         return dirty(nextOffset) < 0;
     }
 
-    /** Returns whether the current record stands in for a lost one. */
+    /** Returns whether the current record is a placeholder for a lost one. */
     boolean isLost() {
         return type() == Frame.CLOSED && Frame.form(buffer, at) == Frame.LOST;
     }
 
-    /** Whether a valid record stands at an offset, and if so, has it loaded. */
+    /** Returns whether there is a valid record at an offset, and loads it if so. */
     private boolean stands(long offset) throws IOException {
         int header = load(offset, Frame.HEADER);
         if (header < 0 || Frame.type(buffer, header) == 0) {
@@ -105,17 +105,17 @@ final class Frames {
         return index;
     }
 
-    /** The number of the record that {@link #next} would go on to. */
+    /** Returns the number of the record that {@link #next} expects. */
     long nextSequence() {
         return nextSequence;
     }
 
-    /** Where in the file it would stand. */
+    /** Returns the file offset of the next record. */
     long nextOffset() {
         return nextOffset;
     }
 
-    /** What was put in the record: good until the next call of this or {@link #next}. */
+    /** Returns the decrypted and decompressed data. Valid until the next call of this method or of {@link #next}. */
     ByteBuffer data(Contents contents) throws Contents.AlteredException {
         return contents.of(nextSequence - 1, type(), Frame.form(buffer, at), data());
     }
@@ -124,17 +124,20 @@ final class Frames {
         return Frame.type(buffer, at);
     }
 
-    /** How many records back the one stands that was the last known to be safe when the record was written. */
+    /** Returns the distance to the last record that was known to be durable when the current one was written. */
     int place() {
         return (int) (nextSequence - 1 - Frame.safe(buffer, at));
     }
 
-    /** The record as it stands in the file, without what follows its data: good until the next call of this, {@link #data} or {@link #next}. */
+    /**
+     * Returns the record as stored, without its padding. Valid until the next call of this method, {@link #data} or
+     * {@link #next}.
+     */
     ByteBuffer stored() {
         return view.limit(at + Frame.HEADER + length).position(at);
     }
 
-    /** Whether all before the record were safe when it was written. */
+    /** Returns whether all earlier records were durable when the current one was written. */
     boolean beginsBatch() {
         return Frame.safe(buffer, at) == nextSequence - 2;
     }
@@ -145,8 +148,8 @@ final class Frames {
     }
 
     /**
-     * What is behind the last valid record, if that is anything but zeros: the torn rest of a last batch, or records that were
-     * safe, behind damage. See {@link Frame} for the difference.
+     * Classifies any non-zero bytes after the last valid record: either a torn last batch, or damage followed by
+     * durable records. {@link Frame} explains the difference.
      */
     @Nullable
     Flaw rest(String file) throws IOException {
@@ -166,7 +169,7 @@ final class Frames {
                                 + " on, which were never acknowledged as durable");
     }
 
-    /** The first offset, from one on in steps of eight, whose eight bytes are not all 0; -1 if there is none. */
+    /** Returns the offset of the first non-zero 8-byte word at or after an offset; -1 if there is none. */
     private long dirty(long from) throws IOException {
         long offset = from;
         while (offset + Long.BYTES <= window.end()) {
@@ -181,7 +184,7 @@ final class Frames {
         return -1;
     }
 
-    /** Whether a record stands there that was written when the one that should be next was safe. */
+    /** Returns whether an offset holds a record that was written after the missing next record had become durable. */
     private boolean isFollower(long offset) throws IOException {
         int header = load(offset, Frame.HEADER);
         if (header < 0) {

@@ -145,7 +145,7 @@ final class LogWriter implements Runnable {
         return is;
     }
 
-    /** Makes the next batch begin a new segment, so that all records durable by now are in closed segments. */
+    /** Makes the next batch begin a new segment, so that all records that are durable now are in closed segments. */
     void turn() {
         turning = true;
     }

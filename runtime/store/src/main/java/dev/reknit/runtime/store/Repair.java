@@ -12,10 +12,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes of a damaged store one that can be opened, giving up as little as can be: damaged snapshots; of the log, if a whole snapshot
- * tells what the damaged part told, only that part, and else what is behind the damage. Nothing is deleted: files that are given
- * up, and copies of those that are cut off, stay in the folder, with {@value #ASIDE} behind their names. Can be stopped at any
- * point and begun again. A torn end is left to the opening.
+ * Makes a damaged store openable, discarding as little as possible. Damaged snapshots are discarded. Of the log, only
+ * the damaged part is discarded if an intact snapshot covers it; otherwise everything after the damage. Nothing is
+ * deleted: discarded files, and copies of truncated ones, stay in the folder with the suffix {@value #ASIDE}. A repair
+ * can be interrupted at any point and run again. A torn end of the log is left for the next opening.
  *
  * @hidden Internal; not part of the API.
  */
@@ -32,20 +32,21 @@ public final class Repair {
     }
 
     /**
-     * What was done.
+     * The result of a repair.
      *
-     * @param before what was wrong
-     * @param after what is there now
-     * @param setAside the names of the files that were given up or copied before they were cut off; empty if nothing was damaged
+     * @param before the verification before the repair
+     * @param after the verification after it
+     * @param setAside the names of the files that were discarded, or copied before truncation; empty if nothing was
+     *     damaged
      */
     public record Report(Verification before, Verification after, List<String> setAside) {}
 
     /**
-     * What a repair is going to do.
+     * The planned effect of a repair.
      *
-     * @param first where the log is going to begin
-     * @param last where it is going to end; one less than {@code first} if nothing of it is kept
-     * @param files those that are going to be given up, or copied before they are cut off
+     * @param first the first position of the repaired log
+     * @param last its last position; {@code first - 1} if no record is kept
+     * @param files the files that will be discarded, or copied before truncation
      */
     public record Plan(long first, long last, List<String> files) {}
 
@@ -125,9 +126,9 @@ public final class Repair {
     }
 
     /**
-     * Says what {@link #of} would do, and does nothing.
+     * Returns the plan of {@link #of}, without changing anything.
      *
-     * @param found what is wrong
+     * @param found the result of verifying the store
      * @throws StoreException if a file cannot be read
      */
     public static Plan plan(Folder folder, Verification found) {
@@ -202,8 +203,8 @@ public final class Repair {
     }
 
     /**
-     * Nothing that is left goes on to where the log has to go on, so it begins there anew. The new segment comes first: it is
-     * what a next attempt goes by, and there is never a folder without any.
+     * No remaining segment reaches the position at which the log must continue, so a new segment starts there. It is
+     * created first, so that a retry finds it and the folder always has a segment.
      */
     private void begin(List<SegmentScan> useless, long next) throws IOException {
         boolean replaced = !useless.isEmpty() && useless.get(useless.size() - 1).first() == next;
@@ -222,7 +223,7 @@ public final class Repair {
         }
     }
 
-    /** Of the same log as the others, as far as that is known. */
+    /** Creates a header with the log id of the other segments, if that is known. */
     private static FileHeader header(List<SegmentScan> others, long first) {
         FileHeader known = null;
         for (SegmentScan each : others) {

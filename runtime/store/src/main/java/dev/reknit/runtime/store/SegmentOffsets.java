@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /** A sparse index from the positions in one segment to their offsets. Thread-safe. */
 final class SegmentOffsets {
-    /** Reading a record reads at most about so many bytes of others. */
+    /** The approximate maximum number of bytes of other records that are read along with one record. */
     private static final int SPAN = 512;
 
     private final long first;
@@ -37,7 +37,7 @@ final class SegmentOffsets {
         end += bytes;
     }
 
-    /** Notes that a mark stands in for the record at a position. */
+    /** Notes that the record at a position was replaced by a placeholder. */
     synchronized void addLost(long position) {
         Map.Entry<Long, Long> last = lost.lastEntry();
         lost.put(last != null && last.getValue() == position - 1 ? last.getKey() : position, position);

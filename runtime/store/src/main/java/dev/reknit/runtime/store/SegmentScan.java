@@ -4,15 +4,15 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was found in one segment.
+ * The result of scanning one segment.
  *
  * @param first the number in its name
- * @param header null if it is not valid
- * @param next the number behind that of the last valid record
- * @param lastBatch the offset where the batch begins that it belongs to
- * @param end the offset behind it
- * @param closed whether it is the mark of a log that was closed
- * @param flaw what is wrong, or null
+ * @param header null if it is invalid
+ * @param next the number after that of the last valid record
+ * @param lastBatch the start offset of that record's batch
+ * @param end the offset after that record
+ * @param closed whether that record is the mark of a cleanly closed log
+ * @param flaw the problem found, or null
  */
 record SegmentScan(
         long first,
@@ -24,11 +24,11 @@ record SegmentScan(
         @Nullable Flaw flaw,
         SegmentOffsets offsets) {
     /**
-     * Goes through a segment.
+     * Scans a segment.
      *
      * @param first the number in its name
-     * @param following the first number of the segment behind it, or 0 if it is the last
-     * @param reading which of its records are to be read
+     * @param following the first number of the next segment, or 0 if this is the last
+     * @param reading selects the records to read
      */
     static SegmentScan of(Folder folder, long first, long following, Reading reading) throws IOException {
         String name = Segments.name(first);
@@ -88,7 +88,7 @@ record SegmentScan(
                                 + " were durable");
     }
 
-    /** The same, damaged if it does not belong to the log of the segment before. */
+    /** Returns this scan, marked as damaged if it belongs to another log than the previous segment. */
     SegmentScan after(SegmentScan before) {
         boolean other = header != null && before.header != null && header.id() != before.header.id();
         return other

@@ -9,11 +9,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots in a {@link Folder}, each a list of records like those of a {@link Log}, and each whole or not there: it is written under
- * another name, forced, renamed, and the name is made safe. They stay until they are deleted one by one.
+ * The snapshots in a {@link Folder}. Each is a list of records like those of a {@link Log}, and is created atomically:
+ * it is written under a temporary name, fsynced and renamed, and then the folder is fsynced. Snapshots remain until
+ * they are deleted individually.
  *
- * <p>A failure to write one leaves the others, and a next one can be tried. Safe for use by several threads; one snapshot is
- * written at a time.
+ * <p>A failed write does not affect other snapshots, and can be retried. Thread-safe; one snapshot is written at a
+ * time.
  *
  * @hidden Internal; not part of the API.
  */
@@ -37,7 +38,7 @@ public final class Snapshots {
         return open(folder, SnapshotForm.PLAIN);
     }
 
-    /** The same, for snapshots that are written as those of a store with some settings. */
+    /** Opens the snapshots in a folder; new ones are compressed and encrypted according to the settings. */
     public static Snapshots open(Folder folder, FolderStoreSettings settings) {
         return open(folder, new SnapshotForm(new StoreEncryption(settings.keys()), settings.compression()));
     }
@@ -53,12 +54,12 @@ public final class Snapshots {
         }
     }
 
-    /** The snapshots in a folder, to be read only. */
+    /** Opens the snapshots in a folder read-only. */
     static Snapshots view(Folder folder, StoreEncryption secrets) {
         return new Snapshots(folder, new SnapshotForm(secrets, false), 0);
     }
 
-    /** The numbers of all, rising, in whatever state they are. */
+    /** Returns the numbers of all snapshot files in ascending order, including damaged ones. */
     static List<Long> numbers(Folder folder) throws IOException {
         return Segments.numbers(folder, Snapshot.SUFFIX);
     }
@@ -76,7 +77,7 @@ public final class Snapshots {
         return found;
     }
 
-    /** As {@link Store#writeSnapshot}, but for the log, which is not looked at. */
+    /** As {@link Store#writeSnapshot}, without checking the position against the log. */
     public synchronized Snapshot write(long position, SnapshotWriter writer) {
         try {
             return SnapshotFile.write(folder, ++last, position, form, writer);
@@ -88,7 +89,7 @@ public final class Snapshots {
         }
     }
 
-    /** As {@link Store#snapshots}. Those whose headers are damaged are left out, and told in the log. */
+    /** As {@link Store#snapshots}. Snapshots with damaged headers are logged and left out. */
     public List<Snapshot> list() {
         List<Snapshot> found = new ArrayList<>();
         try {

@@ -32,7 +32,7 @@ public final class StoreCorruptException extends StoreException {
         this.offset = flaw.offset();
     }
 
-    /** The same for a file of a backup repository. */
+    /** Creates the exception for a damaged file of a backup repository. */
     static StoreCorruptException ofBackups(String repository, Flaw flaw) {
         return new StoreCorruptException(
                 flaw,

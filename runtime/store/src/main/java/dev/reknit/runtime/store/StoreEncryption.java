@@ -69,9 +69,9 @@ record StoreEncryption(@Nullable KeyProvider keys) {
     }
 
     /**
-     * What encrypts and decrypts the records of a file; null if they are not encrypted.
+     * Returns the cipher for the records of a file; null if they are not encrypted.
      *
-     * @throws StoreException if its key is not there, or is another
+     * @throws StoreException if the file's key is missing or wrong
      */
     @Nullable
     FileCipher cipher(FileHeader header) {

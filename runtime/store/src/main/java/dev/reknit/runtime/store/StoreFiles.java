@@ -13,22 +13,22 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a store, for those who keep them elsewhere.
+ * File-level access to a store, for backups and shipping.
  *
  * @hidden Internal; not part of the API.
  */
 public final class StoreFiles {
-    /** Each pass takes what is new; the last one has to be quicker than the store's next checkpoint. */
+    /** Each pass copies only new data; the last one must finish before the store's next checkpoint. */
     private static final int MOST_PASSES = 500;
 
     private StoreFiles() {}
 
     /**
-     * One file, as it was taken.
+     * One file at the time it was copied.
      *
-     * @param bytes how large it is
-     * @param end behind its last record; what follows is 0, or about to be written
-     * @param next the number behind that of its last record; 0 for a snapshot
+     * @param bytes its size
+     * @param end the offset after its last record; the rest is zeros, or about to be written
+     * @param next the number after that of its last record; 0 for a snapshot
      */
     public record Part(String name, long bytes, long end, long next) {
         private boolean isWhole() {
@@ -36,18 +36,19 @@ public final class StoreFiles {
         }
     }
 
-    /** Takes a file, up to the end of the part. One that has grown is taken again. */
+    /** Receives files to copy. A file that has grown is passed again. */
     @FunctionalInterface
     public interface Taker {
-        /** Takes it. */
+        /** Copies a file up to the end of the part. */
         void take(Part part, DataFile file) throws IOException;
     }
 
     /**
-     * Goes through a store that may be in use, without its lock. Whoever has it open creates and deletes files meanwhile, so this goes on until no checkpoint came
-     * or went during a pass. Then all that was acknowledged when it began has been taken.
+     * Copies a store that may be in use, without its lock. The application creates and deletes files meanwhile, so
+     * passes repeat until no checkpoint is added or deleted during one. The copy then has all data that was
+     * acknowledged when it began.
      *
-     * @return the files that belong together; others were taken in vain
+     * @return the files that form a consistent store; any other copied files are obsolete
      * @throws StoreCorruptException if the log is damaged
      */
     public static List<Part> read(Folder folder, Taker taker) throws IOException {
@@ -64,7 +65,10 @@ public final class StoreFiles {
                 null);
     }
 
-    /** Null if a file came or went meanwhile. Once the end of the log is known, checkpoints may: what stands before it stays as it is. */
+    /**
+     * Makes one pass; returns null if a file was created or deleted meanwhile. Once the end of the log is fixed,
+     * changes to checkpoints no longer matter, since the log before that end is immutable.
+     */
     private static @Nullable List<Part> pass(Folder folder, Map<String, Part> taken, Taker taker) throws IOException {
         List<Part> parts = new ArrayList<>();
         try {
@@ -108,15 +112,15 @@ public final class StoreFiles {
     }
 
     /**
-     * A store as it would be if nothing had been appended to its log behind a position. Snapshots are as they are.
+     * Returns a view of a store whose log is truncated after a position. Snapshots are unchanged.
      *
-     * @param folder of a store that nobody writes to
+     * @param folder the folder of a store that nobody writes to
      */
     public static Folder until(Folder folder, long position) throws IOException {
         return until(folder, position, Set.of());
     }
 
-    /** The same without some files. */
+    /** As {@link #until(Folder, long)}, and also hides the given files. */
     public static Folder until(Folder folder, long position, Set<String> without) throws IOException {
         NavigableSet<Long> firsts = new TreeSet<>(Segments.in(folder));
         Long last = firsts.floor(position);
@@ -136,10 +140,10 @@ public final class StoreFiles {
     }
 
     /**
-     * Changes records of a log that nobody has open.
+     * Rewrites records of a log that is not open.
      *
-     * @param from the first position that is looked at
-     * @param keys what it is encrypted with; null if it is not
+     * @param from the first position to examine
+     * @param keys the keys of an encrypted log; otherwise null
      */
     public static void erase(Folder folder, long from, @Nullable KeyProvider keys, RecordEraser eraser)
             throws IOException {
@@ -158,9 +162,9 @@ public final class StoreFiles {
     }
 
     /**
-     * Whether one copy of a segment has all records of an earlier one, except for what was erased since.
+     * Returns whether a later copy of a segment contains all records of an earlier one, apart from erasures.
      *
-     * @param first the number in its name
+     * @param first the number in the segment's name
      */
     public static boolean goesOn(DataFile earlier, DataFile later, long first) throws IOException {
         FileHeader header = FileHeader.read(earlier, FileHeader.Kind.SEGMENT, first);
@@ -183,7 +187,7 @@ public final class StoreFiles {
         return true;
     }
 
-    /** How large the log and the snapshots of a store are, which may be in use. */
+    /** Returns the total size of the log and the snapshots. The store may be in use. */
     public static long bytes(Folder folder) throws IOException {
         List<String> names = new ArrayList<>();
         Segments.in(folder).forEach(each -> names.add(Segments.name(each)));
@@ -193,13 +197,16 @@ public final class StoreFiles {
             try (DataFile file = folder.open(each)) {
                 bytes += file.size();
             } catch (NoSuchFileException gone) {
-                // Whoever has the store open has deleted it.
+                // The application has deleted the file.
             }
         }
         return bytes;
     }
 
-    /** How the newest part of a log was written, so that more can be appended alike: with the keys only if it is encrypted. */
+    /**
+     * Returns settings for appending to a log in the form of its newest segment: with the keys only if that is
+     * encrypted.
+     */
     public static FolderStoreSettings settings(Folder folder, @Nullable KeyProvider keys) throws IOException {
         long last = Collections.max(Segments.in(folder));
         try (DataFile file = folder.open(Segments.name(last))) {
@@ -213,7 +220,7 @@ public final class StoreFiles {
         }
     }
 
-    /** Returns whether reading the log takes keys. */
+    /** Returns whether the log is encrypted. */
     public static boolean isEncrypted(Folder folder) throws IOException {
         for (long each : Segments.in(folder)) {
             try (DataFile file = folder.open(Segments.name(each))) {
@@ -233,7 +240,7 @@ public final class StoreFiles {
         return header;
     }
 
-    /** A folder in which a log ends earlier. */
+    /** A view of a folder with a truncated log. */
     private static final class LogPrefix extends ReadFolder {
         private final Folder folder;
         private final long last;

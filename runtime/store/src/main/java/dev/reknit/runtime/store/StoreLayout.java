@@ -30,7 +30,10 @@ public final class StoreLayout {
     /** The file with the id of the repository that scheduled backups go to. */
     public static final String REPOSITORY = "backup-repository";
 
-    /** The file that lets workflows resume. Copies lack it and a restore deletes it, so their unfinished runs start paused. */
+    /**
+     * The file that lets workflows resume. Copies lack it and a restore deletes it, so their unfinished runs start
+     * paused.
+     */
     public static final String WORKFLOWS = "resume-workflows";
 
     /** The prefix of the files that a repair prepares. */
@@ -142,7 +145,7 @@ public final class StoreLayout {
         CopyId.set(folder, id);
     }
 
-    /** Returns the names of a store's data files by the ids of their keys; the empty id stands for none. */
+    /** Returns the names of a store's data files by the ids of their keys; unencrypted files have the empty id. */
     public static SortedMap<String, List<String>> filesByKey(Folder folder) throws IOException {
         return KeyChange.filesByKey(folder);
     }

@@ -10,13 +10,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store in a folder as it was when it was looked at, for reading: a store that has ended from the beginning. Nothing is changed; where
- * another process writes, what it had not finished is not seen. Of a damaged log, what is before the damage can be read.
+ * A read-only view of a store's folder at one point in time. It behaves like a store that has already failed: it can be
+ * read, and rejects writes. Incomplete writes of another process are not visible. A damaged log can be read up to the
+ * damage.
  *
  * @hidden Internal; not part of the API.
  */
 public final class StoreView implements Store {
-    /** How often it is looked at anew when a file vanishes. */
+    /** How often opening is retried when a file vanishes. */
     private static final int PATIENCE = 10;
 
     private final Folder folder;
@@ -48,11 +49,11 @@ public final class StoreView implements Store {
     }
 
     /**
-     * Looks at a store.
+     * Opens a view.
      *
      * @param folder usually a {@link ReadOnlyFolder}; the view closes it if it is {@linkplain #pin pinned}
-     * @param keys what it is encrypted with; null if it is not, or if no records are to be read
-     * @throws StoreException if it cannot be read
+     * @param keys the keys of an encrypted store; null if it is not encrypted, or if no records will be read
+     * @throws StoreException if the store cannot be read
      */
     public static StoreView of(Folder folder, @Nullable KeyProvider keys) {
         return of(folder, new StoreEncryption(keys), null);
@@ -73,7 +74,7 @@ public final class StoreView implements Store {
         }
     }
 
-    /** The same in place of a store that cannot be written, and why. */
+    /** Opens a view that replaces a store which cannot be written; {@code why} is the reason. */
     static StoreView of(Folder folder, StoreEncryption secrets, @Nullable StoreException why) {
         try {
             List<SegmentScan> scans = scans(folder);
@@ -105,7 +106,7 @@ public final class StoreView implements Store {
         return Verification.scans(folder, Reading.NOTHING);
     }
 
-    /** What the log ends with if not in good order: damage, or something that was not finished; null if nothing is wrong. */
+    /** Returns the damage or the incomplete write at which the log ends; null if there is neither. */
     public @Nullable Flaw flaw() {
         return flaw;
     }
@@ -144,7 +145,7 @@ public final class StoreView implements Store {
         }
     }
 
-    /** Reads all that can be read of a damaged log, also behind the damage: of each segment what is before its first flaw. */
+    /** Reads every segment up to its first flaw, including the segments after a damaged one. */
     public void readAll(RecordReader reader) {
         try {
             for (long first : firsts) {

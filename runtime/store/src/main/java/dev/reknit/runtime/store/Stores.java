@@ -124,7 +124,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         toBindAgain.remove(name);
     }
 
-    /** Closes the store if it is refused. */
+    /** Applies the decorators. Closes the store if one of them rejects it. */
     private Store decorated(Store store, StoreSettings settings) {
         Store outermost = store;
         try {
@@ -138,7 +138,10 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         }
     }
 
-    /** The same for a store of several processes. */
+    /**
+     * Lets the decorators validate their settings for a shared store, which they do not wrap. Closes the store on
+     * failure.
+     */
     private static void passOver(StoreSettings settings, Runnable close) {
         try {
             decorators(settings).forEach(each -> each.passOver(settings));
@@ -184,11 +187,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * The store of a name, if several processes share it.
+     * Returns the store with a name, if several processes share it.
      *
-     * @return null if it is one that {@link #named(String, ClassLoader)} gives
-     * @throws IllegalArgumentException if what is configured for it is not allowed
-     * @throws StoreException if it cannot be opened; asking again tries again
+     * @return null if it is an ordinary store, as returned by {@link #named(String, ClassLoader)}
+     * @throws IllegalArgumentException if its configuration is invalid
+     * @throws StoreException if it cannot be opened; the next call tries again
      * @hidden Internal; not part of the API.
      */
     public synchronized @Nullable SharedStore shared(String name, @Nullable ClassLoader loader) {
@@ -244,7 +247,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * The same for an object that moves between processes. It never continues in memory, which a reload would discard.
+     * Registers the store of an object that moves between processes. It never continues in memory after a failure,
+     * since a reload would discard those changes.
      *
      * @hidden Internal; not part of the API.
      */
@@ -358,7 +362,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * What can be set for a store itself, of whichever type that a class loader sees.
+     * Returns the names of the settings of all store types that a class loader can see.
      *
      * @hidden Internal; not part of the API.
      */
@@ -404,9 +408,9 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * What is configured for something that belongs to a store: {@code reknit.store.<name>.<part>.<word>}.
+     * Returns the settings of a part of a store: {@code reknit.store.<name>.<part>.<word>}.
      *
-     * @param loader whose {@code reknit.properties} counts, too
+     * @param loader the class loader whose {@code reknit.properties} also applies
      * @hidden Internal; not part of the API.
      */
     public StoreSettings part(String name, String part, Set<String> words, @Nullable ClassLoader loader) {
@@ -414,7 +418,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * What is configured for a store itself.
+     * Returns the settings of the store itself.
      *
      * @hidden Internal; not part of the API.
      */
@@ -423,7 +427,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * Has the log of an open store be kept from a position on, since a backup has not got it yet.
+     * Retains the log of an open store from a position on, until a backup has copied it.
      *
      * @hidden Internal; not part of the API.
      */
@@ -439,8 +443,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * Has something done each time before the stores are closed, in the order in which it was asked for. What it throws
-     * is logged.
+     * Registers a task that runs each time before the stores are closed. Tasks run in the order of registration, and
+     * their exceptions are logged.
      *
      * @hidden Internal; not part of the API.
      */
@@ -449,7 +453,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * Has something done when the program ends. What it throws is logged.
+     * Registers a task that runs at shutdown. Its exceptions are logged.
      *
      * @hidden Internal; not part of the API.
      */
@@ -486,8 +490,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * The program ends: does what was asked for. The stores stay open until the process is gone, since the JVM runs all shutdown hooks at once, and that of a
-     * server lets requests come to their end.
+     * Runs the shutdown tasks. The stores stay open until the process exits, since the JVM runs all shutdown hooks
+     * concurrently, and a server's hook lets running requests finish.
      *
      * @hidden Internal; not part of the API.
      */

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folder of a store while a restore writes into it. Everybody else sees a first segment there that is none, and refuses the store: so no program
- * goes on from a part of it, wherever the restore is interrupted.
+ * The folder of a store during a restore. Other readers see an invalid first segment, and reject the store. So no
+ * application can start from a partial restore, wherever it is interrupted.
  *
  * @hidden Internal; not part of the API.
  */
@@ -27,7 +27,7 @@ public final class UnfinishedRestore implements Folder {
         this.folder = folder;
     }
 
-    /** What was given to {@link #begin} by a restore that has not finished; null if there is none. */
+    /** Returns the note that an unfinished restore passed to {@link #begin}; null if there is no such restore. */
     public @Nullable String note() throws IOException {
         if (!folder.list().contains(MARK)) {
             return null;

@@ -8,12 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was found in the folder of a store when every byte of it was checked.
+ * The result of checking every byte in the folder of a store.
  *
- * @param first the position at which the log begins; 0 if there is none
- * @param last the last position behind which the first flaw of the log begins, or the log ends
- * @param snapshots those that are whole, rising
- * @param flaws what is wrong, in the order of the files' names; empty if all is well
+ * @param first the first position of the log; 0 if there is no log
+ * @param last the last position before the first flaw of the log, or its last position if it is intact
+ * @param snapshots the intact snapshots, in ascending order
+ * @param flaws the problems found, ordered by file name; empty if there are none
  * @hidden Internal; not part of the API.
  */
 public record Verification(long first, long last, List<Snapshot> snapshots, List<Flaw> flaws) {
@@ -27,7 +27,7 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
         return of(folder, null);
     }
 
-    /** The same, and if there are keys, what is encrypted is decrypted, which tells whether somebody has altered it. */
+    /** Checks a store. With keys, it also decrypts encrypted data, which detects tampering. */
     public static Verification of(Folder folder, @Nullable KeyProvider keys) {
         Reading reading = keys == null
                 ? Reading.NOTHING
@@ -40,7 +40,10 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
         }
     }
 
-    /** What the log has to reach is looked up before it is read: whoever has the store open writes both. */
+    /**
+     * The position that the log must reach is determined before the log is read, since a running application writes
+     * both.
+     */
     private static Verification of(long promised, List<SegmentScan> scans, Folder folder, Reading reading)
             throws IOException {
         List<Flaw> flaws = new ArrayList<>();
@@ -82,7 +85,9 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
                 flaws.stream().filter(each -> !each.equals(uncovered(first))).toList());
     }
 
-    /** An erasure begins a segment with a closing mark. It may have deleted the checkpoint that covered the pruned log. */
+    /**
+     * An erasure begins a segment with a closing mark. It may have deleted the checkpoint that covered the pruned log.
+     */
     private static boolean showsErasure(Folder folder, List<SegmentScan> scans) throws IOException {
         for (SegmentScan each : scans) {
             try (DataFile file = folder.open(each.name())) {
@@ -130,12 +135,12 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
         return whole;
     }
 
-    /** The last position of which a snapshot tells; 0 if there is none. */
+    /** Returns the highest position that a snapshot covers; 0 if there is none. */
     private static long reach(List<Snapshot> snapshots) {
         return snapshots.stream().mapToLong(Snapshot::position).max().orElse(0);
     }
 
-    /** The last position of which a whole snapshot tells; 0 if there is none. */
+    /** Returns the highest position that an intact snapshot covers; 0 if there is none. */
     public long reach() {
         return reach(snapshots);
     }

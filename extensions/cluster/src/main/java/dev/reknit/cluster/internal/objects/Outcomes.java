@@ -53,7 +53,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
     /** How long a waiting caller or reader leaves a proposal to the member of the first undecided call. */
     private static final long TAKEOVER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** The same if nobody waits on this member. */
+    /** The takeover delay if no caller is waiting on this member. */
     private static final long IDLE_TAKEOVER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * This member's copy of one object: an encoded state, the calls since then, and the application's instance if there is
  * one. Without an instance the object is <i>passive</i>, and {@code Compaction} folds its calls into the state.
  *
- * <p>The state and the instance hold only outcomes that the log has recorded. The instance therefore halts before a call
- * that waits for a decision, and before one whose recorded outcome it cannot reproduce (a <i>gap</i>), until {@code
- * Outcomes} moves it on. Guarded by the monitor of the {@link ReplicatedState}, except for the volatile fields.
+ * <p>The state and the instance hold only outcomes that the log has recorded. The instance therefore halts before a
+ * call that waits for a decision, and before one whose recorded outcome it cannot reproduce (a <i>gap</i>), until
+ * {@code Outcomes} moves it on. Guarded by the monitor of the {@link ReplicatedState}, except for the volatile fields.
  */
 public final class ObjectState {
     /** Larger states are encoded only for snapshots and comparisons. */
@@ -436,7 +436,9 @@ public final class ObjectState {
         }
     }
 
-    /** Runs without the monitor. The calls stay uncommitted until the log has decided, so they are executed only once. */
+    /**
+     * Runs without the monitor. The calls stay uncommitted until the log has decided, so they are executed only once.
+     */
     private void propose(LiveReplica instance, Replica replica) {
         List<TimedCall> undecided;
         int maxStateBytes;
@@ -507,7 +509,9 @@ public final class ObjectState {
         awaitDecision(next);
     }
 
-    /** Returns the call whose outcome the instance needs from another member, or {@link Decisions#NONE}. Needs no lock. */
+    /**
+     * Returns the call whose outcome the instance needs from another member, or {@link Decisions#NONE}. Needs no lock.
+     */
     public long gap() {
         long overruled = overruledAt;
         return haltedAt == overruled && isUsable() ? overruled : Decisions.NONE;
@@ -551,7 +555,9 @@ public final class ObjectState {
         }
     }
 
-    /** Does so even if there were no calls, and passes on the result if it includes exactly the calls decided so far. */
+    /**
+     * Does so even if there were no calls, and passes on the result if it includes exactly the calls decided so far.
+     */
     void save(Consumer<View> then) {
         LiveReplica instance = live;
         long upTo = lastDecided();
@@ -653,7 +659,7 @@ public final class ObjectState {
         return standInFailed;
     }
 
-    /** Takes the state that a stand-in has computed from a view; null if it could not. */
+    /** Adopts the state that a stand-in has computed from a view. The result is null if the stand-in has failed. */
     public void compacted(View from, @Nullable Saved result) {
         if (from.revision != revision || !needsCompaction()) {
             return;

@@ -46,8 +46,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine: all objects, the calls already applied, the leases and the time. It is the same on all members at
- * the same log index. Thread-safe; one thread {@linkplain #apply applies} the entries. Methods that are not synchronized
- * also answer while a call runs.
+ * the same log index. Thread-safe; one thread {@linkplain #apply applies} the entries. Methods that are not
+ * synchronized also answer while a call runs.
  *
  * <p>A call is identified by its <i>place</i>: the index that its entry would have without batching. Objects, messages
  * and operators use only places, so one call of a batch can be skipped.
@@ -129,9 +129,9 @@ public final class ReplicatedState {
     /** Is notified with the monitor held. */
     public interface Listener {
         /**
-         * A call was executed here, or has failed for good.
+         * Reports that a call was executed here, or has failed permanently.
          *
-         * @param replica that has executed it; null if the outcome is a failure that no body threw
+         * @param replica the replica that has executed it; null if the outcome is a failure that no body threw
          * @return whether a caller in this process gets this outcome
          */
         boolean made(Call call, Outcome outcome, @Nullable Replica replica);

@@ -52,7 +52,7 @@ final class Compaction {
     private final Set<Identity> formerNames = new HashSet<>();
     private final Set<Identity> toAbsorb = new HashSet<>();
 
-    /** What becomes obsolete once nobody reads the old packs. */
+    /** Deletions that must wait until nobody reads the old packs. */
     private final List<Runnable> cleanup = new ArrayList<>();
 
     Compaction(DurableStore store, DirectAccess access, long position) {

@@ -54,7 +54,7 @@ public final class Compactor implements StoreExtension {
     private volatile long maxLogBytes;
     private volatile boolean stopped;
 
-    /** The index of so many changed objects takes about a tenth of the heap. */
+    /** The number of changed objects whose index takes about a tenth of the heap. */
     private volatile long maxChangedObjects = Runtime.getRuntime().maxMemory() >> 12;
 
     /** Only backups and shipping need the log before this position. */
@@ -228,7 +228,10 @@ public final class Compactor implements StoreExtension {
         compact(Compaction.MAX_FILE_OWNERS);
     }
 
-    /** The same; if more than so many objects have checkpoint files, those of small passive ones move into the pack. */
+    /**
+     * Compacts the store. If more than {@code maxFileOwners} objects have checkpoint files, the files of small passive
+     * objects move into the pack.
+     */
     public void compact(int maxFileOwners) {
         compact(maxFileOwners, false);
     }
@@ -315,7 +318,7 @@ public final class Compactor implements StoreExtension {
         cleanUp();
     }
 
-    /** Deletes what the current packs have replaced. If that fails, the next compaction repeats it. */
+    /** Deletes the files that the current packs have replaced. If that fails, the next compaction tries again. */
     private void cleanUp() {
         if (cleanup.isEmpty()) {
             return;

@@ -199,7 +199,9 @@ public final class StoreIndex {
         return new ObjectSource(this, identity, own, entry == null ? null : entry.decode(), packs.position(), ranges);
     }
 
-    /** Returns the first saved objects after one, in order, up to the first that is not wanted. Skips damaged blocks. */
+    /**
+     * Returns the first saved objects after one, in order, up to the first that is not wanted. Skips damaged blocks.
+     */
     public List<Identity> after(Identity previous, int limit, Predicate<Identity> wanted) {
         try (PackLeases.Lease lease = leases.acquire()) {
             NavigableSet<Identity> found = outsidePacks(previous, limit);
@@ -310,7 +312,7 @@ public final class StoreIndex {
         obsolete.add(pack);
     }
 
-    /** Deletes the discarded files. For one thread at a time. */
+    /** Deletes the discarded files. Must not be called concurrently. */
     public void deleteObsolete() {
         for (Snapshot each = obsolete.peek(); each != null; each = obsolete.peek()) {
             store.deleteSnapshot(each);

@@ -20,7 +20,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Where a {@link Timeline} has the states of one object. Finds, by the rules of recovery, of which of them its state at a moment is made. */
+/**
+ * The locations of one object's saved states in a {@link Timeline}. Applies the rules of recovery to select the
+ * checkpoints and records that make up its state at a point in time.
+ */
 public final class ObjectHistory {
     private Identity identity;
     private final Set<Identity> names = new HashSet<>();
@@ -33,20 +36,20 @@ public final class ObjectHistory {
     private final NavigableSet<Long> ends = new TreeSet<>();
     private final NavigableMap<Long, StoredCheckpoint> files = new TreeMap<>();
 
-    /** All by their positions; checkpoints by where they end. */
+    /** Keyed by position; a checkpoint by the position of its last record. */
     private final NavigableMap<Long, Logged> logged = new TreeMap<>();
 
     private final NavigableMap<Long, CheckpointDirectory.Entry> entries = new TreeMap<>();
     private final NavigableMap<Long, Long> aborted = new TreeMap<>();
 
-    /** Where atomic calls were committed whose checkpoints are pruned, by where those end. */
+    /** The commit positions of atomic calls whose checkpoints were pruned, by the last position of the checkpoint. */
     private final NavigableMap<Long, Long> decisions = new TreeMap<>();
 
     /**
-     * A checkpoint in the log, from one position to another.
+     * A checkpoint that occupies a range of positions in the journal.
      *
-     * @param base as its header has it
-     * @param counts from which position on; never, as long as its unit is not decided
+     * @param base the base in its header
+     * @param counts the position from which it is valid; unreachable while its transaction is undecided
      */
     public record Logged(long first, long last, long base, boolean isCopy, long counts) {}
 
@@ -72,7 +75,9 @@ public final class ObjectHistory {
             return base.hasState() || !logged.isEmpty();
         }
 
-        /** Returns the recipe of its first logged states, which reach one position, and of the commands up to another. */
+        /**
+         * Returns the recipe of its first logged states, which reach one position, and of the commands up to another.
+         */
         Recipe upTo(int states, long reached, long until) {
             return new Recipe(object, base, logged.subList(0, states), reached, until, isKnown, isCertain, exists);
         }
@@ -87,7 +92,7 @@ public final class ObjectHistory {
         names.add(identity);
     }
 
-    /** What it was called last. */
+    /** Returns the object's latest identity. */
     public Identity identity() {
         return identity;
     }
@@ -96,7 +101,7 @@ public final class ObjectHistory {
         return names;
     }
 
-    /** Those that it had in the log. */
+    /** Returns the numbers that the object has had in the journal. */
     NavigableSet<Long> numbers() {
         return numbers;
     }
@@ -154,7 +159,7 @@ public final class ObjectHistory {
         aborted.put(entry, mark);
     }
 
-    /** Takes an entry of the directory; null if the object was given up. */
+    /** Adds an entry of the checkpoint directory; null marks a removal of the object. */
     void entered(long position, CheckpointDirectory.@Nullable Entry entry) {
         if (entry == null) {
             ends.add(position);
@@ -163,7 +168,7 @@ public final class ObjectHistory {
         }
     }
 
-    /** Goes on under the name of another, which has nothing older. */
+    /** Applies a rename by merging the history of the new name, which has no earlier records. */
     void goOnAs(ObjectHistory renamed) {
         identity = renamed.identity;
         names.addAll(renamed.names);
@@ -178,7 +183,7 @@ public final class ObjectHistory {
         ends.addAll(renamed.ends);
     }
 
-    /** Its checkpoints in files that are of nobody at a position, since it was given up before. */
+    /** Returns the checkpoint files that are obsolete at a position, because they precede a removal of the object. */
     public List<StoredCheckpoint> obsoleteAt(long last) {
         return files.values().stream()
                 .filter(each -> each.position() < beginning(last))
@@ -305,7 +310,10 @@ public final class ObjectHistory {
                                         entries.firstEntry().getValue().number())));
     }
 
-    /** Whether each file that the log tells of between two positions has its copy there, or is known to be of a later moment. */
+    /**
+     * Returns whether each checkpoint file that the journal names between two positions has a copy in the journal, or
+     * is known to belong to a later point in time.
+     */
     private boolean missesNoFile(long newestFile, long after, long last, Predicate<Snapshot> counts) {
         Map.Entry<Long, CheckpointDirectory.Entry> before = entries.floorEntry(after);
         long newest =
@@ -320,7 +328,7 @@ public final class ObjectHistory {
                     && logged.subMap(since, each.getKey()).values().stream().noneMatch(Logged::isCopy)) {
                 return false;
             }
-            if (number > newest) { // Others repeat what was said, since the log is cut off there.
+            if (number > newest) { // Other entries only repeat earlier ones, so that the journal can be pruned there.
                 newest = number;
                 since = each.getKey();
             }

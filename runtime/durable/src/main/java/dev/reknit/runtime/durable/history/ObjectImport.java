@@ -34,9 +34,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes past states of objects into a store that nobody has open. Each object is given up, and begins again in the log with its checkpoint and
- * the calls behind that, which the next program runs. A unit before them has the time and binds them together; one behind them says that all is there.
- * Only then are the files of the old states deleted, so whoever does it again after a crash finds what the first one found, or nothing left to write.
+ * Writes past states of objects into a store that no application has open. Each object is removed and created again in
+ * the journal, with its checkpoint and the following calls, which the next start of the application replays.
+ *
+ * <p>A transaction record before the objects carries the time and binds them together; another one after them marks the
+ * import as complete. Only then are the files of the old states deleted. A retry after a crash therefore finds either
+ * the same input as the first attempt, or nothing left to write.
  */
 public final class ObjectImport {
     private static final String BEGINS = "reknit.restore";
@@ -48,7 +51,7 @@ public final class ObjectImport {
     private final @Nullable KeyProvider keys;
     private final Moment moment;
 
-    /** Of one that was interrupted: where the log ended before it, and what it was to do. */
+    /** For an interrupted import: the end of the journal before it began, and its task. */
     private final long begunAt;
 
     private final @Nullable String begun;
@@ -65,12 +68,15 @@ public final class ObjectImport {
         begun = note == null ? null : note.substring(note.indexOf(' ') + 1);
     }
 
-    /** Whether all that is there is of an import that was interrupted. */
+    /** Returns whether the folder contains nothing but an interrupted import. */
     public boolean wasNew() {
         return begun != null && begunAt == 0;
     }
 
-    /** Ends one that was interrupted when the log had all; gives its object, or nothing if there is no such one. */
+    /**
+     * Finishes an import that was interrupted after all its records were written. Returns its object, or an empty list
+     * if there is no such import.
+     */
     public List<Identity> finishWritten(Predicate<Identity> wanted) throws IOException {
         if (begun == null) {
             return List.of();
@@ -99,7 +105,7 @@ public final class ObjectImport {
         return found;
     }
 
-    /** Writes the state of an object, and behind it those of its partners. */
+    /** Writes the state of an object, followed by the states of its partners. */
     public void write(List<PastState> states, FolderStoreSettings settings, boolean isNew) throws IOException {
         String task = task(states.get(0).object().identity());
         if (isNew) {
@@ -183,7 +189,7 @@ public final class ObjectImport {
         });
     }
 
-    /** In a file and in the log, as a store does whose log is backed up. */
+    /** Writes the checkpoint to a file and to the journal, as a store does whose journal is backed up. */
     private static void checkpoint(Store store, Journal journal, CheckpointHeader header, PastState state) {
         List<Integer> types = new ArrayList<>(List.of(CheckpointHeader.TYPE));
         List<byte[]> records = new ArrayList<>(List.of(CheckpointStamp.now(true).behind(header)));
@@ -197,7 +203,7 @@ public final class ObjectImport {
         });
     }
 
-    /** Copies what follows the number of the object. A declaration may have a name that it has no more. */
+    /** Copies the part of a record after the object's number. A declaration gets the object's current name. */
     private static void copy(int type, ByteBuffer from, Identity identity, ByteBuffer to) {
         if (type == RecordType.DECLARATION) {
             to.put(from.get());

@@ -41,14 +41,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the files of a store tell of its objects, seen from one moment: their states then, and the atomic units since. The files may be in several
- * places whose logs follow each other, such as backups and the store itself. Reads the log once, and keeps positions only. For one thread.
+ * An index of a store's history relative to one point in time: the states of its objects then, and the transactions
+ * since. The files may come from several locations whose journals follow each other, such as backups and the store
+ * itself. Reads the journal once, and keeps only positions. Not thread-safe.
  *
- * <p>It starts from the packs of the backup before the moment, or else from those of the store. Their entries are read
+ * <p>It starts from the packs of the backup before that time, or else from those of the store. Their entries are read
  * on demand, so objects that are only in packs take no memory.
  *
- * <p>An object that goes back takes the units with it that it took part in since. So each partner goes back to just before the first such unit, and
- * takes its own later units along: the latest consistent cut, known as rollback propagation.
+ * <p>Rolling an object back also undoes the transactions that it has taken part in since. Each partner is therefore
+ * rolled back to just before the first such transaction, which undoes its own later transactions in turn. The result is
+ * the latest consistent cut; the technique is known as rollback propagation.
  */
 public final class Timeline {
     private final List<Store> stores;
@@ -58,7 +60,7 @@ public final class Timeline {
     private final Predicate<Identity> indexed;
     private final BasePacks packs;
 
-    /** The position from which on the journal is complete. */
+    /** The journal is complete from this position on. */
     private final long logFrom;
 
     /** The positions of the tombstones of erased objects, by the numbers that those had. */
@@ -68,7 +70,7 @@ public final class Timeline {
     private final Map<Long, ObjectHistory> byNumber = new HashMap<>();
     private final Map<Long, Store> places = new HashMap<>();
 
-    /** By the numbers of their objects, checkpoints whose last parts are to come. */
+    /** The checkpoints whose last records have not been read yet, by object number. */
     private final Map<Long, ObjectHistory.Logged> begun = new HashMap<>();
 
     private long last;
@@ -87,7 +89,7 @@ public final class Timeline {
         this(stores, moment, given, from, null);
     }
 
-    /** The same, but unless {@code only} is null, it takes memory for that object alone, and knows no other. */
+    /** As the other constructor. If {@code only} is not null, only that object is indexed, which saves memory. */
     public Timeline(List<Store> stores, Moment moment, Set<String> given, long from, @Nullable Identity only) {
         this.stores = stores;
         this.moment = moment;
@@ -101,7 +103,7 @@ public final class Timeline {
         this.packs = new BasePacks(stores.get(0), finder);
         this.logFrom = Math.max(stores.get(0).first(), lastLostUpTo(packs.position()) + 1);
         packs.names().forEach((number, identity) -> object(identity, number));
-        // Calls stand in the order in which they returned, with the times when they began.
+        // Calls are ordered by when they returned, but carry the time when they began.
         read(0, record -> {
             long position = record.position();
             if (given.isEmpty() || position <= from) {
@@ -170,7 +172,7 @@ public final class Timeline {
                 places.put(snapshot.number(), store);
             });
         } catch (StoreCorruptException damaged) {
-            // It is missed if it is needed.
+            // An unreadable file is reported later, if a state needs it.
         }
     }
 
@@ -294,7 +296,7 @@ public final class Timeline {
         }
     }
 
-    /** The last position that belongs to the moment. */
+    /** Returns the last position that belongs to the point in time. */
     public long last() {
         return last;
     }
@@ -317,15 +319,15 @@ public final class Timeline {
                         .filter(indexed.and(each -> !byName.containsKey(each))));
     }
 
-    /** The state of an object at the moment. */
+    /** Returns the state of an object at the point in time. */
     public Recipe of(Identity identity) {
         return of(identity, last, this::counts);
     }
 
     /**
-     * The same, with the caller's choice of the last position and of the files that belong to the moment.
+     * Returns the state of an object, given the last position and a filter for the files that belong to that time.
      *
-     * @throws StoreCorruptException if it depends on a damaged or missing pack
+     * @throws StoreCorruptException if the state depends on a damaged or missing pack
      */
     public Recipe of(Identity identity, long until, Predicate<Snapshot> counts) {
         ObjectHistory object = Objects.requireNonNullElseGet(byName.get(identity), () -> new ObjectHistory(identity));
@@ -365,7 +367,9 @@ public final class Timeline {
         return recipe != null ? recipe : object.fromLog(until, counts, logFrom, Math.min(packed.last(), logFrom - 1));
     }
 
-    /** A file may have changes that came after the record of its position; only a time tells whether these are meant. */
+    /**
+     * A file may contain changes made after the record at its position; only its time shows whether they are included.
+     */
     private boolean counts(Snapshot snapshot) {
         return given.contains(Snapshot.file(snapshot.number()))
                 || (moment.time().equals(Instant.MAX)
@@ -387,9 +391,10 @@ public final class Timeline {
     }
 
     /**
-     * The state of an object at the moment, and behind it those of the partners that have to go back with it.
+     * Returns the state of an object at the point in time, followed by the states of the partners that must be rolled
+     * back with it.
      *
-     * @throws StoreException if one of them is not in this store any more, or never was
+     * @throws StoreException if one of them is no longer in this store, or never was
      */
     public List<Recipe> withPartners(Identity identity) {
         PackedObject packed = packs.find(object(identity, 0));

@@ -23,7 +23,7 @@ public final class Activation {
     private @Nullable Object winner;
     private @Nullable UndoLog callerLog;
 
-    /** Creates one for the calling thread. {@link ObjectOrigin} explains provisional objects. */
+    /** Creates an activation owned by the calling thread. {@link ObjectOrigin} explains provisional objects. */
     public Activation(Identity identity, boolean replacesProvisional, boolean movable) {
         this.movable = movable;
         this.identity = identity;

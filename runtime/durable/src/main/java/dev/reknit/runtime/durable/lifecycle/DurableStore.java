@@ -45,9 +45,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A store, and the durable objects that live in it. Safe for use by several threads.
- */
+/** A store and its durable objects. Thread-safe. */
 public final class DurableStore {
     private static final int MAX_FINAL_ROUNDS = 3;
 
@@ -75,7 +73,7 @@ public final class DurableStore {
 
     private final AtomicInteger users = new AtomicInteger();
 
-    /** How long it took to look who is in it. */
+    /** The time that indexing the store's objects took. */
     private long tookNanos;
 
     private int unprunedCheckpoints;
@@ -272,7 +270,10 @@ public final class DurableStore {
         tookNanos = environment.clock().nanoTime() - start;
     }
 
-    /** One that was begun in a run before. If it fails, the objects are gone all the same, and the next opening tries again. */
+    /**
+     * Completes deletions that an earlier run has begun. After a failure the objects are still gone, and the next
+     * opening tries again.
+     */
     private void tryFinishDeletions() {
         try {
             finishDeletions();
@@ -282,9 +283,10 @@ public final class DurableStore {
     }
 
     /**
-     * Deletes objects for good, and waits for that.
+     * Deletes objects permanently, and waits until that is complete.
      *
-     * @throws StoreException if it cannot be done; if it was begun, the objects are gone, and the next opening goes on with it
+     * @throws StoreException if the deletion fails; if it had begun, the objects are gone, and the next opening of the
+     *     store completes it
      */
     public void delete(Collection<Identity> identities) {
         List<String> unreadable = store.unreadable();
@@ -304,7 +306,9 @@ public final class DurableStore {
                 try {
                     deletion.begin(identities);
                 } finally {
-                    claims.free(identities); // Not before, even if this thread waits no longer.
+                    claims.free(
+                            identities); // The claims are freed only now, even if the calling thread has stopped
+                                         // waiting.
                 }
                 deletion.end();
             });
@@ -371,7 +375,7 @@ public final class DurableStore {
         deletion.end();
     }
 
-    /** An object has the state that it goes on from. What is written of it later comes behind the word of it. */
+    /** Records the former names of a recovered object, before any further record of it is written. */
     void recordFormerNames(ObjectContext durable, List<String> past) {
         CheckpointDirectory.Entry entry = directory.find(durable.identity());
         if (entry == null ? !past.isEmpty() : !entry.formerNames().containsAll(past)) {
@@ -382,7 +386,7 @@ public final class DurableStore {
         }
     }
 
-    /** Has something done by the thread that writes checkpoints. */
+    /** Runs a task on the thread that writes checkpoints. */
     public CompletableFuture<@Nullable Void> submit(Runnable task) {
         return writer.submit(task);
     }
@@ -428,7 +432,10 @@ public final class DurableStore {
         return claims.alive(identity) != null || (successor != null && claims.alive(successor) != null);
     }
 
-    /** The end of what the index has all of. What is safe is asked first: whoever appended that has said before that it would. */
+    /**
+     * Returns the position before which the index is complete. The durable position is read first, because a writer
+     * announces a record before it appends it.
+     */
     public long settled() {
         long end = store.durable() + 1;
         for (DurableObject each : claims.all()) {
@@ -438,14 +445,17 @@ public final class DurableStore {
         return end;
     }
 
-    /** The program ends: writes checkpoints of what was changed. Objects stay as they are, for calls may go on until the process is gone. */
+    /**
+     * Checkpoints the changed objects at shutdown. The objects stay open, since calls may continue until the process
+     * exits.
+     */
     public synchronized void end() {
         if (!isClosed()) {
             context.extensions().forEach(StoreExtension::stopping);
             context.markEnding();
             saveChanged();
             try {
-                endRun(Durability.SYNC); // Makes safe what comes before, too.
+                endRun(Durability.SYNC); // This also makes all earlier records durable.
             } catch (StoreFailedException reported) {
                 return;
             }
@@ -453,7 +463,7 @@ public final class DurableStore {
         }
     }
 
-    /** Writes checkpoints of what was changed, and lets go of the store, which is about to be closed. */
+    /** Checkpoints the changed objects, and detaches from the store, which is about to be closed. */
     public synchronized void close() {
         context.extensions().forEach(StoreExtension::stopping);
         context.markClosed();
@@ -479,7 +489,7 @@ public final class DurableStore {
         }
     }
 
-    /** Writes checkpoints of what was changed; gives those that were changed again meanwhile, by threads that do not know of the end. */
+    /** Checkpoints the changed objects, and returns those that other threads have changed again meanwhile. */
     private static List<DurableObject> save(List<DurableObject> objects) {
         Map<DurableObject, CompletableFuture<Boolean>> last = new LinkedHashMap<>();
         for (DurableObject each : objects) {
@@ -509,7 +519,7 @@ public final class DurableStore {
         return context.isClosed();
     }
 
-    /** Keeps the store from being closed because nobody uses it. */
+    /** Prevents the store from being closed as unused. */
     public DurableStore enter() {
         users.incrementAndGet();
         return this;
@@ -524,13 +534,13 @@ public final class DurableStore {
         return users.get() > 0;
     }
 
-    /** Whether nobody refers to an object of it, or is about to have one. */
+    /** Returns whether no object of this store is referenced or being created. */
     public boolean isUnused() {
         return users.get() == 0
                 && durables().stream().allMatch(each -> each.context().isGone());
     }
 
-    /** Those whose objects are alive. */
+    /** Returns the objects that are in memory. */
     public List<DurableObject> durables() {
         return claims.all();
     }

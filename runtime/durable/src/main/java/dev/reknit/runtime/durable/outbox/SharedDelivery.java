@@ -30,7 +30,7 @@ public final class SharedDelivery<T> {
     private final String store;
     private final Environment environment;
 
-    /** Whether to look for a message again. Guarded by this, as are the next three. */
+    /** Whether to scan for messages again. Guarded by this, as are the next three. */
     private boolean due;
 
     /** Whether the store has listed the object, which it may have done in error. */

@@ -30,7 +30,7 @@ public final class Pack {
     /** Takes the place of a block that was damaged. */
     static final int LOST = 22;
 
-    /** The trailer begins within so many bytes of the end, even if it is encrypted. */
+    /** The trailer begins within this many bytes of the end, even if it is encrypted. */
     private static final int TRAILER_BYTES = 96;
 
     private final DirectAccess access;

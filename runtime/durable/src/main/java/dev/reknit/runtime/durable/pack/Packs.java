@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param tombstones a {@linkplain TombstoneCopy second copy} of their tombstones, which only a repair reads; or null
  */
 public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones) {
-    /** Those of a store that was never compacted. */
+    /** The packs of a store that was never compacted. */
     public static final Packs NONE = new Packs(List.of(), 0);
 
     public Packs(List<Pack> all, long position) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * unsaved changes also counts with the growth that recent ones have had. Thread-safe.
  */
 final class PinnedObjects {
-    /** Every so many objects with unsaved changes, one is saved at once, to notice when the changes become larger. */
+    /** At this interval, an object with unsaved changes is saved at once, to notice when the changes become larger. */
     private static final int SAMPLE_INTERVAL = 4;
     /** The heap for an entry of the queue. */
     private static final int MIN_BYTES = 256;

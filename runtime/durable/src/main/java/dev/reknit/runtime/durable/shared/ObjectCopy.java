@@ -21,11 +21,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a {@link SharedObject} in memory, and the image that it was recovered from. A reload keeps the Java object,
- * and recovers it under a new {@link DurableObject}.
+ * The state of a {@link SharedObject} in memory, and the image that it was recovered from. A reload keeps the Java
+ * object, and recovers it under a new {@link DurableObject}.
  *
- * <p>{@code Checkpoints.get} returns a cached object without asking the database. So if a reload finds the object removed,
- * and it was requested since it was last seen, it starts again from its factory. Otherwise it ends.
+ * <p>{@code Checkpoints.get} returns a cached object without asking the database. So if a reload finds the object
+ * removed, and it was requested since it was last seen, it starts again from its factory. Otherwise it ends.
  *
  * <p>Any thread may read it. Changes need the object's lock.
  */
@@ -234,7 +234,7 @@ final class ObjectCopy {
         return identity + " is no longer in its store. Checkpoints.get creates a new object";
     }
 
-    /** Returns whether the object was closed for good, or its first recovery has failed. */
+    /** Returns whether the object was closed permanently, or its first recovery has failed. */
     boolean hasEnded() {
         DurableObject current = durable;
         ObjectState state = current.context().state();

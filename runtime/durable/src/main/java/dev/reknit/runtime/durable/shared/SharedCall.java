@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shared objects of one outermost call, with a transaction for each of their stores. An object keeps its row lock and
- * its Java lock until the call is complete, because a call around it may still roll it back. For one thread.
+ * The shared objects of one outermost call, with a transaction for each of their stores. An object keeps its row lock
+ * and its Java lock until the call is complete, because a call around it may still roll it back. For one thread.
  */
 final class SharedCall implements Residence.Completion {
     /** The number of calls that this thread has open. A factory or a save of a referenced object adds one. */
@@ -127,7 +127,9 @@ final class SharedCall implements Residence.Completion {
             }
         }
 
-        /** Commits what no participant has: the changes of a call that is not atomic, and those of a recovery. */
+        /**
+         * Commits the changes that no participant covers: those of a call that is not atomic, and those of a recovery.
+         */
         private void commitRest() {
             if (isSent || transaction.outer() != null) {
                 return;

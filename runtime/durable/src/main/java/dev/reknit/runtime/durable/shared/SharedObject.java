@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * This process's copy of an object that {@code Checkpoints.get} has loaded from a shared store.
  *
  * <p>Every call waits for the same things in the same order: a connection, the object's row, and its Java lock. If the
- * row has another version than the copy, the {@link ObjectCopy} is reloaded in place. The {@link SharedCall} commits and
- * unlocks. Checkpoints and deliveries write in the same way, so nothing reaches the database without the row lock.
+ * row has another version than the copy, the {@link ObjectCopy} is reloaded in place. The {@link SharedCall} commits
+ * and unlocks. Checkpoints and deliveries write in the same way, so nothing reaches the database without the row lock.
  *
  * <p>A getter reads the version without a lock, and takes the Java lock only to reload. Thread-safe.
  */
@@ -146,7 +146,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return holder == Thread.currentThread();
     }
 
-    /** Ends what {@link #enter} has begun. */
+    /** Releases the locks that {@link #enter} has acquired. */
     void unlock() {
         rows = null;
         holder = null;
@@ -378,7 +378,9 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
     }
 
-    /** Commits the records that were appended after the transaction, and then runs a task. Any later call does so too. */
+    /**
+     * Commits the records that were appended after the transaction, and then runs a task. Any later call does so too.
+     */
     void commitLater(Runnable then) {
         BACKGROUND.execute(() -> {
             try {

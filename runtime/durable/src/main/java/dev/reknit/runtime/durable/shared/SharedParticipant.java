@@ -54,7 +54,7 @@ final class SharedParticipant implements Participant {
         }
     }
 
-    /** The decider's row exists by now, so a process that loads a prepared record waits for the outcome. */
+    /** The decider's row already exists, so a process that loads a prepared record waits for the outcome. */
     @Override
     public void awaitPrepared(AtomicUnit unit) {
         try {

@@ -108,15 +108,17 @@ public interface VersionedStore extends SharedStore {
         /** Announces a write to the {@link #outer} transaction, so that it decides the unit. */
         void willWrite();
 
-        /** Writes the images in the {@link #outer} transaction. They are discarded unless {@link #committed} follows. */
+        /**
+         * Writes the images in the {@link #outer} transaction. They are discarded unless {@link #committed} follows.
+         */
         void write();
 
         /** Notes that the {@link #outer} transaction has committed. */
         void committed();
 
         /**
-         * Commits the writes of all images, and unlocks the rows. Not for an {@link #outer} transaction. If it fails, the
-         * images with writes are discarded.
+         * Commits the writes of all images, and unlocks the rows. Not for an {@link #outer} transaction. If it fails,
+         * the images with writes are discarded.
          *
          * @throws CommitUnknownException if it may have committed
          */
@@ -131,7 +133,7 @@ public interface VersionedStore extends SharedStore {
          */
         boolean attempted(Image image, Claim claim, int failures, long delayNanos);
 
-        /** Has the commit correct the list of an object's outboxes that wait for delivery. */
+        /** Makes the commit update the list of an object's outboxes that wait for delivery. */
         void relistOutboxes(Image image);
 
         /** Unlocks the rows, unless they belong to an {@link #outer} transaction. Does not throw. */

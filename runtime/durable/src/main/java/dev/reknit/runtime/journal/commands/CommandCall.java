@@ -44,7 +44,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
     /** The call's time and randomness; null for a replayed call. */
     private @Nullable RecordedInputs moment;
 
-    /** Where the copies begin in the undo log that were made when the scope was opened. */
+    /** The index in the undo log of the first copy that was made when the scope was opened. */
     private int opened;
 
     /**

@@ -259,7 +259,7 @@ public sealed interface JournalRecord {
     record Erasure(long position, Map<Long, Long> tombstones) implements JournalRecord {
         private static final int TYPE = 13;
 
-        /** Takes the place of an object's number, which releases that do not know this type look for. */
+        /** Replaces the object number, which is read by releases that do not know this record type. */
         private static final long NO_OBJECT = -1;
 
         private static Erasure read(long position, ByteBuffer from) {

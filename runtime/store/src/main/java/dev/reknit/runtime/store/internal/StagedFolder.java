@@ -165,7 +165,7 @@ public final class StagedFolder implements Folder {
             return;
         }
         Set<String> present = new HashSet<>(store.list());
-        // All discarded files are durably aside before a staged one takes the name of any.
+        // All discarded files are durably moved aside before a staged file replaces any of them.
         for (boolean ofStaged : new boolean[] {false, true}) {
             for (String each : steps) {
                 String from = each.substring(0, each.indexOf(' '));
