@@ -13,8 +13,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -65,11 +66,18 @@ public final class Shops {
 
     /** Returns the newest file with a suffix that has a text. */
     public static Path fileWith(Path folder, String suffix, String text) throws IOException {
-        Path found = null;
+        List<Path> all = filesWith(folder, suffix, text);
+        return all.get(all.size() - 1);
+    }
+
+    public static List<Path> filesWith(Path folder, String suffix, String text) throws IOException {
+        List<Path> found = new ArrayList<>();
         for (Path each : PackedStore.files(folder, suffix)) {
-            found = Files.readString(each, StandardCharsets.ISO_8859_1).contains(text) ? each : found;
+            if (Files.readString(each, StandardCharsets.ISO_8859_1).contains(text)) {
+                found.add(each);
+            }
         }
-        return Objects.requireNonNull(found, text);
+        return found;
     }
 
     /** Runs a command, checks its exit code, and returns all that it printed. */

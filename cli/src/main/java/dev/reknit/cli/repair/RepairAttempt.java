@@ -309,7 +309,7 @@ final class RepairAttempt {
     private RepairPlan finish() throws IOException {
         deleteDamagedSnapshots();
         markMissingStart();
-        if (!copies.isEmpty()) {
+        if (!copies.isEmpty() || rolledBackTo >= 0) {
             long unnumbered = ErasedObjects.eraseAgain(folder, keys);
             if (rolledBackTo >= 0 && unnumbered > rolledBackTo) {
                 lose(

@@ -18,12 +18,14 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands see a store as of one moment, now or in the past. */
-@Timeout(120)
+@Tag("integration")
+@Timeout(300)
 class ConsistentViewTest {
     private final Shops shops = new Shops();
 

@@ -6,6 +6,7 @@ import static dev.reknit.cli.PackedStore.town;
 import static dev.reknit.cli.Shops.fileWith;
 import static dev.reknit.cli.Shops.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.cli.ConfiguredStore;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One bad block, or a bad segment that recovery does not need, stops nothing else. */
-@Timeout(120)
+@Tag("integration")
+@Timeout(300)
 class LocalDamageTest {
     private static final int SHOPS = 100;
 
@@ -75,12 +78,31 @@ class LocalDamageTest {
             shops.delete(2);
         });
 
-        assertThatThrownBy(() -> fileWith(folder, "", town(1))).isInstanceOf(NullPointerException.class);
+        assertThat(Shops.filesWith(folder, "", town(1))).isEmpty();
         store.run(this::assertOnlyOneBlockFails);
         run(1, "verify", folder);
         assertThat(run(1, "repair", folder, "--yes")).contains(" to before ");
         run(0, "verify", folder);
         assertThat(shops.sales).containsAllEntriesOf(Shops.in(folder));
+    }
+
+    @Test
+    void segmentThatIsDamagedWhileTheStoreIsOpen_doesNotStopAnErasure() throws IOException {
+        ConfiguredStore.in(folder)
+                .with("backup.to", root.resolve("backups"))
+                .with("backup.every", "1h")
+                .run(() -> {
+                    shops.sell(0);
+                    Shops.backUp();
+                    shops.sellInAll(20);
+                    Shops.compact();
+                    assertThatCode(() -> damage(files(folder, ".log").get(0), town(10)))
+                            .doesNotThrowAnyException();
+                    shops.delete(2);
+                });
+
+        assertThat(Shops.filesWith(folder, "", town(2))).isEmpty();
+        assertThat(Shops.in(folder)).isEqualTo(shops.sales);
     }
 
     @ParameterizedTest

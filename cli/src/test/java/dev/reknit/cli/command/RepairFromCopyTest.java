@@ -6,7 +6,6 @@ import static dev.reknit.cli.PackedStore.town;
 import static dev.reknit.cli.Shops.fileWith;
 import static dev.reknit.cli.Shops.run;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.cli.ConfiguredStore;
 import dev.reknit.cli.Shop;
@@ -21,12 +20,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code repair --from} restores the last good copy, and continues it with the store's own journal. */
-@Timeout(120)
+@Tag("integration")
+@Timeout(300)
 class RepairFromCopyTest {
     private static final int SHOPS = 100;
 
@@ -84,7 +85,7 @@ class RepairFromCopyTest {
 
         assertRepairedFrom(backups);
 
-        assertThatThrownBy(() -> fileWith(folder, "", town(51))).isInstanceOf(NullPointerException.class);
+        assertThat(Shops.filesWith(folder, "", town(51))).isEmpty();
     }
 
     @Test

@@ -89,6 +89,25 @@ final class JournalRepair {
         }
     }
 
+    /** The same for one segment of an open journal that is no longer written to. */
+    static boolean discardCompactedDamage(
+            Folder folder, long first, long following, StoreEncryption secrets, FolderAccess readers)
+            throws IOException {
+        long packed = packedUpTo(folder, secrets);
+        if (first > packed) {
+            return false;
+        }
+        JournalRepair repair = new JournalRepair(folder, List.of(), secrets, true);
+        try (SegmentMerge merge = new SegmentMerge(repair.headerFor(first), following, secrets)) {
+            repair.addOwn(merge, first);
+            if (merge.missing(following - 1).values().stream().anyMatch(each -> each > packed)) {
+                return false;
+            }
+            readers.replaceSegment(first, () -> merge.write(folder, following - 1));
+            return true;
+        }
+    }
+
     private static long packedUpTo(Folder folder, StoreEncryption secrets) throws IOException {
         long[] packed = {0};
         for (Snapshot each : Snapshots.headers(folder)) {

@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.format.RecordErasure;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.store.StoreCorruptException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -42,6 +43,21 @@ final class Deletion {
     void begin(Collection<Identity> all) {
         Map<Identity, Set<Long>> known = new HashMap<>();
         all.forEach(each -> known.put(each, numbers(store, each)));
+        try {
+            addNumbersInJournal(known);
+        } catch (StoreCorruptException damaged) {
+            // An erasure drops the damaged records if the packs replace them, and throws otherwise.
+            store.store().erase((position, type, data) -> null);
+            addNumbersInJournal(known);
+        }
+        Map<Identity, Long> positions = new HashMap<>();
+        known.forEach((identity, own) ->
+                positions.put(identity, store.directory().giveUp(store.store(), Map.of(identity, own), true)));
+        store.store().awaitDurable(Collections.max(positions.values()));
+        positions.forEach((identity, position) -> goOn(identity, known.getOrDefault(identity, Set.of()), position));
+    }
+
+    private void addNumbersInJournal(Map<Identity, Set<Long>> known) {
         store.store().read(store.store().first(), JournalRecord.reader(record -> {
             if (record instanceof JournalRecord.Declared declared) {
                 Declaration declaration = declared.declaration();
@@ -57,11 +73,6 @@ final class Deletion {
                 }
             }
         }));
-        Map<Identity, Long> positions = new HashMap<>();
-        known.forEach((identity, own) ->
-                positions.put(identity, store.directory().giveUp(store.store(), Map.of(identity, own), true)));
-        store.store().awaitDurable(Collections.max(positions.values()));
-        positions.forEach((identity, position) -> goOn(identity, known.getOrDefault(identity, Set.of()), position));
     }
 
     /** Returns the numbers that the indexes have for an object. */
