@@ -1,6 +1,8 @@
 package dev.reknit.runtime.store;
 
 import dev.reknit.Durability;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.StoreCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -322,10 +324,22 @@ public final class Log implements AutoCloseable {
             makeDeletionsSafe();
             long last = firsts.last();
             for (long first : firsts.headSet(last)) {
-                SegmentErasure.of(folder, first, Objects.requireNonNull(firsts.higher(first)), secrets, eraser, access);
+                eraseIn(first, Objects.requireNonNull(firsts.higher(first)), eraser);
             }
         } catch (IOException e) {
             throw new StoreException("Cannot erase records of the journal in " + folder + ": " + Advice.on(e) + ".", e);
+        }
+    }
+
+    private void eraseIn(long first, long following, RecordEraser eraser) throws IOException {
+        try {
+            SegmentErasure.of(folder, first, following, secrets, eraser, access);
+        } catch (StoreCorruptException damaged) {
+            if (!JournalRepair.discardCompactedDamage(folder, first, following, secrets, access)) {
+                throw damaged;
+            }
+            Environment.current().publish(StoreCode.JOURNAL_DAMAGE_SKIPPED.at(folder, damaged.file()));
+            SegmentErasure.of(folder, first, following, secrets, eraser, access);
         }
     }
 
