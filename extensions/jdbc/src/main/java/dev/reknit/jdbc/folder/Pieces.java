@@ -60,8 +60,12 @@ public record Pieces(long folder) {
                 == 1;
     }
 
-    public void deleteFile(Updates to, long file) throws SQLException {
+    public void deleteContents(Updates to, long file) throws SQLException {
         to.add("delete" + OF_FILE, folder, file);
+    }
+
+    public void deleteFile(Updates to, long file) throws SQLException {
+        deleteContents(to, file);
         to.add("delete from reknit_file where folder = ? and file = ?", folder, file);
     }
 

@@ -136,7 +136,7 @@ public final class JdbcSharedStore implements VersionedStore {
 
     @Override
     public Transaction begin(@Nullable AtomicUnit unit) {
-        return new RowTransaction(this, unit == null ? () -> null : () -> application.join(unit));
+        return new RowTransaction(this, unit == null ? null : () -> application.join(unit));
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The files of one object, with the contents of the small ones, as one query returns them. Not thread-safe. */
@@ -26,6 +28,9 @@ final class LoadedFiles {
     /** Follows a table {@code reknit_file f}. */
     static final String JOIN_PIECES =
             " left join reknit_piece p on p.folder = f.folder and p.file = f.file and f.size <= " + MAX_FILE_BYTES;
+
+    /** Each commit adds a piece, and each load reads them all. So a file with more than these is merged. */
+    private static final int MAX_PIECES = 8;
 
     private final Map<Long, FileRow> files = new HashMap<>();
     private final List<Part> parts = new ArrayList<>();
@@ -62,6 +67,30 @@ final class LoadedFiles {
 
     /** Passes each file with its contents, which are null for a large one. */
     void forEach(BiConsumer<FileRow, byte @Nullable []> action) {
+        Map<Long, byte[]> contents = contents();
+        files.values().forEach(each -> action.accept(each, contents.get(each.number())));
+    }
+
+    /** Returns the writes that replace the pieces of each fragmented file by one. */
+    List<FolderRows.Write> merges() {
+        Map<Long, List<Part>> byFile = parts.stream().collect(Collectors.groupingBy(Part::file));
+        byFile.values().removeIf(each -> each.size() <= MAX_PIECES);
+        Map<Long, byte[]> contents = byFile.isEmpty() ? Map.of() : contents();
+        List<FolderRows.Write> writes = new ArrayList<>();
+        byFile.forEach((file, pieces) -> {
+            byte[] all = Objects.requireNonNull(contents.get(file));
+            long end = pieces.stream()
+                    .mapToLong(each -> each.position + each.data.capacity())
+                    .max()
+                    .orElseThrow();
+            writes.add((updates, folder, number) -> new Pieces(folder).deleteContents(updates, file));
+            writes.add(new FolderRows.Piece(
+                    file, 0, ByteBuffer.wrap(Arrays.copyOf(all, (int) Math.min(all.length, end)))));
+        });
+        return writes;
+    }
+
+    private Map<Long, byte[]> contents() {
         Map<Long, byte[]> contents = new HashMap<>();
         for (FileRow each : files.values()) {
             if (each.size() <= MAX_FILE_BYTES) {
@@ -72,6 +101,6 @@ final class LoadedFiles {
         for (Part each : parts) {
             Pieces.lay(each.data.array(), each.position, Objects.requireNonNull(contents.get(each.file)));
         }
-        files.values().forEach(each -> action.accept(each, contents.get(each.number())));
+        return contents;
     }
 }

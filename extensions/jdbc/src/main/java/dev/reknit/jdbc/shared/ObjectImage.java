@@ -3,6 +3,7 @@ package dev.reknit.jdbc.shared;
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.folder.ObjectName;
 import dev.reknit.jdbc.folder.Pieces;
+import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.durable.shared.VersionedStore;
 import dev.reknit.runtime.event.StoreCode;
@@ -25,10 +26,13 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
     private final ObjectFolder folder;
     private final InlineStore store;
 
-    /** Guarded by this, as are the next three. */
+    /** Guarded by this, as are the next four. */
     private final List<Write> pending = new ArrayList<>();
 
     private long writes;
+
+    /** Precede the writes of the transaction that has loaded the files, if it has any. */
+    private List<Write> merges;
 
     /** The outboxes with messages, as committed and as they are now. */
     private Set<String> listed = Set.of();
@@ -58,6 +62,8 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
         this.name = name;
         this.version = version;
         this.locker = locker;
+        // In MySQL, the deletion could lock gaps in the application's transaction, and deadlock with a neighbour.
+        this.merges = locker != null && shared.database().dialect() != Dialect.MYSQL ? files.merges() : List.of();
         this.folder = new ObjectFolder(this, files);
         this.store = new InlineStore(folder, shared.settings());
     }
@@ -87,14 +93,19 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
         locker = by;
     }
 
-    void unlocked() {
+    synchronized void unlocked() {
         locker = null;
+        merges = List.of();
     }
 
     /** Takes the pending writes. The image is of no use until {@link #committed} follows. */
     Commit beginCommit() {
         store.end();
         synchronized (this) {
+            if (!pending.isEmpty()) {
+                pending.addAll(0, merges);
+            }
+            merges = List.of();
             RowVersion to = pending.isEmpty() ? version : version.after(pending.size());
             Commit commit = new Commit(version, to, List.copyOf(pending), listed, waiting);
             pending.clear();

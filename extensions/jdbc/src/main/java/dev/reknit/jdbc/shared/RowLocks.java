@@ -5,6 +5,7 @@ import dev.reknit.LockTimeoutException;
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.connection.OpenTransaction;
 import dev.reknit.jdbc.folder.ObjectName;
+import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.shared.ApplicationTransactions.Joined;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.PreparedTransactions;
@@ -34,7 +35,7 @@ final class RowLocks implements AutoCloseable {
 
     private final JdbcSharedStore store;
     private final Database database;
-    private final Joiner joiner;
+    private final @Nullable Joiner joiner;
     private final OpenTransaction own;
     private @Nullable Joined joined;
     private boolean hasChosen;
@@ -47,10 +48,16 @@ final class RowLocks implements AutoCloseable {
         Joined join() throws SQLException;
     }
 
-    /** @param isUnlisted whether the object may have messages that {@link OutboxRows} lacks */
-    record Locked(RowVersion version, boolean isUnlisted) {}
+    /**
+     * A locked row.
+     *
+     * @param isUnlisted whether the object may have messages that {@link OutboxRows} lacks
+     * @param isNew whether this transaction has inserted it
+     */
+    record Locked(RowVersion version, boolean isUnlisted, boolean isNew) {}
 
-    RowLocks(JdbcSharedStore store, Joiner joiner) {
+    /** @param joiner null for a call that is not atomic */
+    RowLocks(JdbcSharedStore store, @Nullable Joiner joiner) {
         this.store = store;
         this.database = store.database();
         this.joiner = joiner;
@@ -79,8 +86,11 @@ final class RowLocks implements AutoCloseable {
      */
     Locked lock(Subject subject, boolean mayBeAbsent, long limitMillis) throws IOException {
         Wait wait = new Wait(store.nameOf(subject), limitMillis);
+        // An uncommitted row locks the key, so a call that only reads a new object writes nothing durable.
+        wait.inserts = mayBeAbsent && joiner == null && database.dialect() == Dialect.POSTGRESQL;
         // MySQL would lock the gap of a missing row in the application's transaction, and block its creation.
-        boolean shared = mayBeAbsent || (!hasChosen || joined != null) && database.dialect() == Dialect.MYSQL;
+        boolean mayJoin = joiner != null && (!hasChosen || joined != null);
+        boolean shared = (mayBeAbsent && !wait.inserts) || (mayJoin && database.dialect() == Dialect.MYSQL);
         if (shared) {
             store.share(subject);
         }
@@ -89,6 +99,10 @@ final class RowLocks implements AutoCloseable {
             if (locked != null) {
                 count++;
                 return locked;
+            }
+            if (wait.inserts) {
+                wait.inserts = false;
+                continue;
             }
             if (joined != null && shared && ++wait.misses > 1) {
                 leaveSnapshot(wait.name);
@@ -114,7 +128,7 @@ final class RowLocks implements AutoCloseable {
         while (true) {
             try {
                 if (!hasChosen) {
-                    joined = joiner.join();
+                    joined = joiner == null ? null : joiner.join();
                     hasChosen = true;
                 }
                 Joined outer = joined;
@@ -133,7 +147,7 @@ final class RowLocks implements AutoCloseable {
             connection.setNetworkTimeout(Runnable::run, (int)
                     Math.min(Integer.MAX_VALUE, millis + ATTEMPT_MILLIS + database.attemptMillis()));
             try {
-                return select(connection, outer.qualify(sql(idleMillis, false, millis)), wait.name, millis);
+                return select(connection, outer.qualify(sql(idleMillis, false, millis)), wait, millis);
             } finally {
                 if (!connection.isClosed()) {
                     connection.setNetworkTimeout(Runnable::run, networkTimeout);
@@ -152,9 +166,8 @@ final class RowLocks implements AutoCloseable {
         lost |= begins && count > 0;
         long millis = count == 0 ? Math.min(ATTEMPT_MILLIS, wait.leftMillis()) : wait.leftMillis();
         String sql = (begins && database.dialect() == Dialect.POSTGRESQL ? OpenTransaction.READ_COMMITTED + "; " : "")
-                + sql(store.leaseMillis(), true, millis);
-        return own.run(
-                begins, millis + ATTEMPT_MILLIS, (connection, again) -> select(connection, sql, wait.name, millis));
+                + (wait.inserts ? insert() : sql(store.leaseMillis(), true, millis));
+        return own.run(begins, millis + ATTEMPT_MILLIS, (connection, again) -> select(connection, sql, wait, millis));
     }
 
     private String sql(long idleMillis, boolean isKeptAlive, long waitMillis) {
@@ -164,20 +177,30 @@ final class RowLocks implements AutoCloseable {
                 + (database.dialect() == Dialect.H2 ? " wait " + Math.min(waitMillis, Integer.MAX_VALUE) / 1e3 : "");
     }
 
-    private Optional<Locked> select(Connection connection, String sql, ObjectName name, long waitMillis)
-            throws SQLException {
+    private String insert() {
+        return "with lease as (insert into reknit_lease (name, token, holder, process, expires) select ?, 1, '', '', "
+                + Leases.FENCED + " where " + database.dialect().lockingFor(store.leaseMillis(), true) + " is not null"
+                + " and not exists (select 1 from reknit_object where name = ?) on conflict do nothing returning id)"
+                + " insert into reknit_object (id, name, version, owner, movable, outbox) select id, ?, 0, '"
+                + ObjectRows.EVERYBODY + "', false, false from lease returning id, version, since, outbox";
+    }
+
+    private Optional<Locked> select(Connection connection, String sql, Wait wait, long waitMillis) throws SQLException {
         try (PreparedStatement select = connection.prepareStatement(sql)) {
             if (database.dialect() != Dialect.H2) {
                 select.setQueryTimeout((int) Math.min(Integer.MAX_VALUE / 1_000, (waitMillis + 999) / 1_000));
             }
-            select.setBytes(1, name.bytes());
+            byte[] name = wait.name.bytes();
+            Sql.bind(select, wait.inserts ? new Object[] {wait.name.ofLease(), name, name} : new Object[] {name});
             if (!select.execute()) {
                 select.getMoreResults();
             }
             try (ResultSet row = select.getResultSet()) {
                 return row.next()
                         ? Optional.of(new Locked(
-                                new RowVersion(row.getLong(1), row.getLong(2), row.getLong(3)), row.getBoolean(4)))
+                                new RowVersion(row.getLong(1), row.getLong(2), row.getLong(3)),
+                                row.getBoolean(4),
+                                wait.inserts))
                         : Optional.empty();
             }
         }
@@ -194,6 +217,7 @@ final class RowLocks implements AutoCloseable {
         private final long limitMillis;
         private long waitedMillis;
         private long beganNanos = System.nanoTime();
+        private boolean inserts;
         private int misses;
         private int outages;
 

@@ -2,6 +2,7 @@ package dev.reknit.jdbc.shared;
 
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.folder.ObjectName;
+import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.shared.ApplicationTransactions.Joined;
 import dev.reknit.jdbc.sql.Batch;
 import dev.reknit.jdbc.sql.Dialect;
@@ -47,6 +48,9 @@ final class RowTransaction implements VersionedStore.Transaction {
     private final Thread thread = Thread.currentThread();
     private final List<Entry> entries = new ArrayList<>(2);
 
+    /** The locked rows that have no state, also those of objects that turn out to have ended. */
+    private final List<RowLocks.Locked> blank = new ArrayList<>(0);
+
     private boolean hasSent;
 
     /** The delivery attempt that commits with it, if any. */
@@ -64,10 +68,14 @@ final class RowTransaction implements VersionedStore.Transaction {
         final ObjectImage image;
         final boolean isUnlisted;
 
+        /** The name of a row that this transaction has inserted; otherwise null. */
+        final @Nullable ObjectName inserted;
+
         /** Null unless the image has given up its writes, and they are not known to be committed. */
         ObjectImage.@Nullable Commit commit;
 
-        Entry(ObjectImage image, boolean isUnlisted) {
+        Entry(ObjectImage image, boolean isUnlisted, @Nullable ObjectName inserted) {
+            this.inserted = inserted;
             this.image = image;
             this.isUnlisted = isUnlisted;
         }
@@ -81,7 +89,7 @@ final class RowTransaction implements VersionedStore.Transaction {
         }
     }
 
-    RowTransaction(JdbcSharedStore store, RowLocks.Joiner joiner) {
+    RowTransaction(JdbcSharedStore store, RowLocks.@Nullable Joiner joiner) {
         this.store = store;
         this.database = store.database();
         this.locks = new RowLocks(store, joiner);
@@ -95,9 +103,12 @@ final class RowTransaction implements VersionedStore.Transaction {
         RowVersion earlier = image == null ? RowVersion.ABSENT : image.version();
         long limitMillis = TimeUnit.NANOSECONDS.toMillis(limitNanos);
         RowLocks.Locked row = store.call(
-                () -> "lock " + store.nameOf(object).text(), () -> locks.lock(object, earlier.id() == 0, limitMillis));
+                () -> "lock " + store.nameOf(object).text(), () -> locks.lock(object, earlier.isBlank(), limitMillis));
         if (image != null) {
             image.checkNotLost(earlier, row.version());
+        }
+        if (row.version().isBlank()) {
+            blank.add(row);
         }
         return new LockedVersion(object, row);
     }
@@ -153,7 +164,10 @@ final class RowTransaction implements VersionedStore.Transaction {
         LockedVersion version = (LockedVersion) locked;
         ObjectImage own = (ObjectImage) image;
         own.locked(this, version.row.version());
-        entries.add(new Entry(own, version.row.isUnlisted() && version.subject.hasOutbox()));
+        entries.add(new Entry(
+                own,
+                version.row.isUnlisted() && version.subject.hasOutbox(),
+                version.row.isNew() ? store.nameOf(version.subject) : null));
     }
 
     /** Reads committed rows, on the store's own connection of this transaction if there is one. */
@@ -320,6 +334,11 @@ final class RowTransaction implements VersionedStore.Transaction {
                     sql,
                     row -> new RowVersion(row.getLong(1), row.getLong(2), row.getLong(3)),
                     commit.from().id());
+            if (now == null
+                    && each.inserted != null
+                    && insertAgain(connection, commit.from().id(), each.inserted)) {
+                now = commit.from();
+            }
             if (each.hasWrites() && commit.to().equals(now)) {
                 return Outcome.COMMITTED;
             }
@@ -338,18 +357,26 @@ final class RowTransaction implements VersionedStore.Transaction {
         return isUncommitted ? Outcome.NOT_COMMITTED : Outcome.UNKNOWN;
     }
 
+    /** Returns false if another call has created the object since. */
+    private static boolean insertAgain(Connection connection, long id, ObjectName name) throws SQLException {
+        String lease =
+                "insert into reknit_lease (id, name, token, holder, process, expires) values (?, ?, 1, '', '', ?)";
+        if (Sql.update(connection, lease + " on conflict do nothing", id, name.ofLease(), Leases.FENCED) == 0) {
+            return false;
+        }
+        ObjectRows.insert(connection, id, name, ObjectRows.EVERYBODY, false);
+        return true;
+    }
+
     /** A call that changes nothing leaves no row of a new object behind. */
     private void deleteBlankRows() {
         Batch batch = new Batch();
-        for (Entry each : entries) {
-            RowVersion version = each.image.version();
-            if (version.isBlank()) {
-                batch.add("delete from reknit_object where id = ?", version.id());
-                batch.add("delete from reknit_lease where id = ?", version.id());
-            }
+        for (RowLocks.Locked each : blank) {
+            batch.add("delete from reknit_object where id = ?", each.version().id());
+            batch.add("delete from reknit_lease where id = ?", each.version().id());
         }
         try {
-            if (!batch.isEmpty()) {
+            if (!blank.stream().allMatch(RowLocks.Locked::isNew)) {
                 locks.own().run(false, 0, (connection, again) -> {
                     batch.run(connection, database.dialect(), sql -> sql);
                     connection.commit();
@@ -455,6 +482,7 @@ final class RowTransaction implements VersionedStore.Transaction {
             each.image.unlocked();
         }
         entries.clear();
+        blank.clear();
         locks.close();
     }
 

@@ -22,10 +22,6 @@ public final class Batch implements Updates {
         parameters.add(Arrays.asList(values));
     }
 
-    public boolean isEmpty() {
-        return statements.isEmpty();
-    }
-
     /**
      * Runs the statements, and returns the update count of each.
      *

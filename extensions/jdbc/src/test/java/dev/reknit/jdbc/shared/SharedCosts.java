@@ -54,6 +54,14 @@ public abstract class SharedCosts {
     }
 
     @Test
+    void newObject_isReadAndCreatedLikeAnyOther() {
+        Wallet wallet = node.get("ann");
+        assertThat(cost(wallet::amounts).statements).isEqualTo(1); // And a rollback.
+        assertThat(sql.queryForList("select id from reknit_object")).isEmpty();
+        assertThat(cost(() -> wallet.add(1)).statements).isEqualTo(2);
+    }
+
+    @Test
     void requestsAfterAChangeByAnotherProcess_needOneLoad() {
         try (SharedNode other = new SharedNode(database).pause()) {
             node.get("ann").add(1);
@@ -108,6 +116,17 @@ public abstract class SharedCosts {
         assertThat(Thread.activeCount() - before).isLessThan(50);
         assertThat(sql.queryForObject("select count(*) from reknit_object where owner like 'process%'", Integer.class))
                 .isZero();
+    }
+
+    @Test
+    void objectThatProcessesChangeInTurn_isLoadedFromFewRows() {
+        try (SharedNode other = new SharedNode(database).pause()) {
+            for (int i = 1; i <= 60; i++) {
+                assertThat((i % 2 == 0 ? node : other).get("ann").add(1)).isEqualTo(i);
+            }
+        }
+        assertThat(sql.queryForObject("select count(*) from reknit_piece", Integer.class))
+                .isLessThan(30);
     }
 
     @Test

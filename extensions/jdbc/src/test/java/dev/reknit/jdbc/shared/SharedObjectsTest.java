@@ -87,11 +87,11 @@ public class SharedObjectsTest {
     }
 
     @Test
-    void manyCallsInTurn_keepTheJournalShort_andLogNoWarning() {
+    void manyCallsInTurn_causeACheckpoint_andLogNoWarning() {
         for (int i = 1; i <= 300; i++) {
             assertThat((i % 2 == 0 ? one : other).get("ann").add(1)).isEqualTo(i);
         }
-        Instance.await(() -> count("reknit_piece") < 250);
+        Instance.await(() -> count("reknit_file where name not like '%.log' and size > 0") > 0);
         assertThat(one.get("ann").amounts()).hasSize(300);
         assertThat(one.warnings()).isEmpty();
         assertThat(other.warnings()).isEmpty();
