@@ -1,4 +1,4 @@
-/** What applications write: annotations, exceptions to catch, handler interfaces. */
+/** The types that applications use: annotations, exceptions and handler interfaces. */
 module dev.reknit {
     requires static org.jspecify;
 

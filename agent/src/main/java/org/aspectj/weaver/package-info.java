@@ -1,4 +1,6 @@
-/** What the agent's jar has in the place of AspectJ's own. Start reading at {@link org.aspectj.weaver.WeaverMessages}. */
+/**
+ * Replacements for AspectJ's classes in the agent's jar. Start reading at {@link org.aspectj.weaver.WeaverMessages}.
+ */
 @NullMarked
 package org.aspectj.weaver;
 

@@ -31,7 +31,7 @@ final class Help {
                             "data/store",
                             "/mnt/backups"),
                     entry("repair", "Makes a damaged store usable again", "data/store --from /mnt/backups"),
-                    entry("copy", "Makes a verified copy", "data/store /tmp/store-copy"),
+                    entry("copy", "Makes a verified copy", "data/store store-copy"),
                     entry("compact", "Frees disk space in a running application's stores", "4711"),
                     entry(
                             "rekey",

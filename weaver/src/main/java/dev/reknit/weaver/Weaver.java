@@ -104,7 +104,7 @@ public final class Weaver {
         return mayConcern(new RawClassFile(classFile), passesOn, near);
     }
 
-    /** The same, for a caller that has further questions about the class file. */
+    /** As the other {@code mayConcern}, for a caller that has already scanned the class file. */
     public boolean mayConcern(RawClassFile raw, Predicate<String> passesOn, ClassIndex.ClassFiles near) {
         byte[] classFile = raw.bytes();
         return Prefilter.of(raw).mayHaveAnnotations(passesOn)

@@ -1,7 +1,4 @@
-/**
- * What {@code java -jar reknit-agent.jar} offers. Start reading at {@link
- * dev.reknit.agent.command.Main}.
- */
+/** The commands of {@code java -jar reknit-agent.jar}. Start reading at {@link dev.reknit.agent.command.Main}. */
 @NullMarked
 package dev.reknit.agent.command;
 

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What calls cost: the results of JMH, nanoseconds and, where there are any, bytes. */
+/** The table of call costs from JMH: nanoseconds, and allocated bytes where they were measured. */
 final class CallTable {
     private final SortedMap<Case, Map<String, Figure>> cases = new TreeMap<>(Case.ORDER);
 

@@ -6,10 +6,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * What one contender took for a call.
+ * The cost of one call for one contender.
  *
  * @param nanos the median of the iterations
- * @param spread half of what lies between the slowest and the fastest
+ * @param spread half the difference between the slowest and the fastest iteration
  * @param bytes allocated per call
  */
 record Figure(double nanos, double spread, double bytes) {
@@ -17,7 +17,7 @@ record Figure(double nanos, double spread, double bytes) {
         return of(List.of(result));
     }
 
-    /** Of all iterations of several runs of one benchmark. */
+    /** Combines the iterations of several runs of one benchmark. */
     static Figure of(List<JsonNode> results) {
         List<Double> iterations = new ArrayList<>();
         for (JsonNode result : results) {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** What agents cost at start-up: seconds, peak memory, and how much longer it takes than without any. */
+/** The table of the agents' start-up costs: seconds, peak memory, and the ratio to a start without an agent. */
 final class StartupTable {
     private static final String NONE = "none";
 

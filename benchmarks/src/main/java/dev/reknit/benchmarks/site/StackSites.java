@@ -86,7 +86,7 @@ public final class StackSites {
             super(work);
         }
 
-        /** Has its metrics exported. */
+        /** Exports the metrics of this site. */
         public static void export() {
             Exports.of(RETRY, BREAKER, BULKHEAD);
         }
@@ -110,7 +110,7 @@ public final class StackSites {
             super(work);
         }
 
-        /** Has its metrics exported. */
+        /** Exports the metrics of this site. */
         public static void export() {
             Exports.of(POLICIES);
         }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What generated classes look like: an ordinary class of a few methods. */
+/** The template of the generated classes: an ordinary class with a few methods. */
 public class Service {
     private final Map<String, List<String>> entries = new HashMap<>();
     private int reads;

@@ -21,6 +21,6 @@ public interface Book {
     /** Does the same, fails, and puts everything back; returns as if nothing had been. */
     void fail(long[] ids, long amount);
 
-    /** What an order is like. */
+    /** Describes an order. */
     String order(long id);
 }

@@ -2,7 +2,7 @@ package dev.reknit.benchmarks.state;
 
 import dev.reknit.Checkpointed;
 
-/** The same, woven. */
+/** The cells of the benchmark as a woven class. */
 final class ReknitCells implements Cells {
     private static volatile boolean over;
 

@@ -1,6 +1,6 @@
 /**
- * What keeps records, maps and calls in files, as each contender does it. Start reading at {@link
- * dev.reknit.benchmarks.store.Journal}, then {@link dev.reknit.benchmarks.store.Archive}.
+ * Each contender's implementation of stored records, maps and calls. Start reading at
+ * {@link dev.reknit.benchmarks.store.Journal}, then {@link dev.reknit.benchmarks.store.Archive}.
  */
 @NullMarked
 package dev.reknit.benchmarks.store;

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The history and the states of one stored object. A request selects a state by {@code checkpoint}, or by {@code at}
- * with a time or position. For one thread.
+ * with a time or position. Not thread-safe.
  */
 final class ConsoleObject {
     private static final int PAGE = 50;
@@ -133,7 +133,7 @@ final class ConsoleObject {
         return Optional.ofNullable(entry);
     }
 
-    /** Without their names, secret arguments cannot be told from others, so none is shown. */
+    /** Without parameter names, secret arguments cannot be identified, so no argument is shown. */
     private static ConsoleJson call(Instant time, String method, @Nullable State arguments) {
         String shown = "";
         if (arguments != null) {

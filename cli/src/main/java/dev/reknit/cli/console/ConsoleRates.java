@@ -40,7 +40,7 @@ final class ConsoleRates {
 
     private static final int WIDTH = Series.values().length;
 
-    /** Has the series of each method at its offset. */
+    /** The rates at one time. Each method's series starts at that method's offset. */
     private record Sample(long millis, float[] rates) {
         double rate(int index) {
             return index < rates.length ? Math.round(rates[index] * 100d) / 100d : 0;

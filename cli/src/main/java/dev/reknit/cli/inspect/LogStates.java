@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the states of the selected objects through a log, to find the changes of each commit. For one thread. */
+/** Follows the states of the selected objects through a log, to find the changes of each commit. Not thread-safe. */
 final class LogStates {
     /** The states of further objects are read again when they are needed. */
     private static final int MAX_STATES = 5_000;

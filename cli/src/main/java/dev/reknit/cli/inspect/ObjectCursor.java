@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the objects of a store in order, with one block of each pack in memory. For one thread. */
+/** Reads the objects of a store in order, with one block of each pack in memory. Not thread-safe. */
 final class ObjectCursor {
     private final Holdings holdings;
     private final PackCursor cursor;

@@ -21,7 +21,7 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.type.classreading.SimpleMetadataReaderFactory;
 import org.springframework.util.ClassUtils;
 
-/** Finds the classes that settings may refer to, without initializing them. For one thread. */
+/** Finds the classes that settings may refer to, without initializing them. Not thread-safe. */
 final class ApplicationClasses {
     private final ConfigurableApplicationContext context;
     private @Nullable Set<Class<?>> scanned;
@@ -56,7 +56,8 @@ final class ApplicationClasses {
     }
 
     /**
-     * Returns the spelling that the code uses for a name. The application's packages are scanned only if no bean has it.
+     * Returns the spelling that the code uses for a name. The application's packages are scanned only if no bean has
+     * it.
      *
      * @param names returns the names that a class has or uses
      */

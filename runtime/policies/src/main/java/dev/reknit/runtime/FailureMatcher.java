@@ -31,7 +31,7 @@ public final class FailureMatcher {
         this.except = List.of();
     }
 
-    /** One that every failure matches. */
+    /** Returns a matcher that every failure matches. */
     public static FailureMatcher any() {
         return new FailureMatcher(List.of(Throwable.class));
     }
@@ -58,8 +58,8 @@ public final class FailureMatcher {
     }
 
     /**
-     * Returns whether a failure or one of its causes was thrown by a policy. Asking this first spares other failures the
-     * loading of each policy's exception.
+     * Returns whether a failure or one of its causes was thrown by a policy. Asking this first spares other failures
+     * the loading of each policy's exception.
      */
     public static boolean isCausedByPolicy(Throwable failure) {
         return isCausedBy(failure, FaultToleranceException.class);

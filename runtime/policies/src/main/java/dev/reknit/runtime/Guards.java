@@ -18,7 +18,7 @@ public @interface Guards {
     /** The simple names of their annotations, outermost first. */
     String[] value();
 
-    /** Those among them that come from a class or an interface, rather than from this method alone. */
+    /** The annotations among them that come from a class or an interface, rather than from this method alone. */
     String[] ofClass() default {};
 
     /** The value of {@link #explicit} in classes woven by earlier versions. */

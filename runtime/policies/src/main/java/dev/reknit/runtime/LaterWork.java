@@ -16,7 +16,7 @@ public final class LaterWork {
     public static final List<String> SEQUENCES = List.of(
             "java/util/stream/BaseStream", "java/util/Iterator", "java/util/Spliterator", "kotlin/sequences/Sequence");
 
-    /** The same for types that represent running or lazily started work. */
+    /** The types that represent running or lazily started work. */
     public static final List<String> TASKS = List.of(
             "java/util/concurrent/Future",
             "java/util/concurrent/Flow$Publisher",

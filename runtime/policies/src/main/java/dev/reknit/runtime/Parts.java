@@ -45,7 +45,7 @@ public final class Parts {
     }
 
     /**
-     * The same, followed by the providers of another class loader.
+     * Returns the providers of a service, followed by those of another class loader.
      *
      * @param loader null for none
      */

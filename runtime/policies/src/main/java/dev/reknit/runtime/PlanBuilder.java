@@ -184,7 +184,7 @@ final class PlanBuilder {
         }
     }
 
-    /** Goes on after an invalid setting, so that one exception names all of them. */
+    /** Continues after an invalid setting, so that one exception names all of them. */
     private Map<String, Policy> createAll(List<PolicyFactory<?>> factories, Set<String> skipped) {
         Map<String, Policy> policies = new LinkedHashMap<>();
         List<SettingException> invalid = new ArrayList<>();

@@ -16,15 +16,15 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A policy for a {@link Guard}: its annotation, with values for some attributes and the defaults for the others. An attribute
- * is named by a reference to its method, {@code Retry::maxRetries}, so the compiler checks name and type. Where an
- * annotation names a method of its class, a lambda takes its place. Immutable.
+ * A policy for a {@link Guard}: its annotation, with values for some attributes and the defaults for the others. An
+ * attribute is named by a reference to its method, {@code Retry::maxRetries}, so the compiler checks name and type.
+ * Where an annotation names a method of its class, a lambda takes its place. Immutable.
  *
  * @param <A> the annotation
  */
 @SuppressWarnings("overloads") // the result of the method reference tells them apart
 public final class PolicySettings<A extends Annotation> {
-    /** What messages and events call a lambda. */
+    /** The name of a lambda in messages and events. */
     private static final String LAMBDA = "lambda";
 
     private final Class<A> type;

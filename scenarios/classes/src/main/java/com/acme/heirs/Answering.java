@@ -2,7 +2,7 @@ package com.acme.heirs;
 
 import dev.reknit.Fallback;
 
-/** Gives another answer, for its subclasses, too. */
+/** Declares a fallback, which its subclasses inherit. */
 @Fallback(fallbackMethod = "instead")
 public abstract class Answering {
     public abstract String ask(String question);

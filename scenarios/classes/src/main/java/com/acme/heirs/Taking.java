@@ -2,7 +2,7 @@ package com.acme.heirs;
 
 import dev.reknit.Retry;
 
-/** Of any type. */
+/** A generic superclass with a retry. */
 @Retry(maxRetries = 1, jitter = 0)
 public abstract class Taking<T> {
     public abstract String take(T value);

@@ -1,5 +1,6 @@
 /**
- * What programs drawn at random are made of, and what both of their twins are asked. Start reading at {@link dev.reknit.programs.Program}.
+ * The building blocks of random programs, and the queries that compare their two versions. Start reading at
+ * {@link dev.reknit.programs.Program}.
  */
 @NullMarked
 package dev.reknit.programs;

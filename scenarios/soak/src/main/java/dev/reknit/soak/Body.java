@@ -7,7 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** What one call does: attempts that mostly succeed at once, as the seed has it. Counts them in an account. */
+/**
+ * The body of one call. The seed determines the outcome of each attempt; most succeed at once. Counts the attempts in
+ * an account.
+ */
 public final class Body {
     static final int RESULT = 1;
     static final int ANSWER = 2;
@@ -23,7 +26,7 @@ public final class Body {
         this.seed = new AtomicLong(seed);
     }
 
-    /** What becomes of an attempt, of ten thousand. */
+    /** The outcome of an attempt, with its frequency per ten thousand. */
     private enum Course {
         AT_ONCE(9_860),
         FAILS(100),

@@ -16,7 +16,7 @@ class Receipts {
         this.trouble = trouble;
     }
 
-    /** Says which thread has written it. */
+    /** The result names the thread that has written the receipt. */
     @Async
     @Retry(maxRetries = 2, jitter = 0)
     public CompletableFuture<String> write(String sku) {

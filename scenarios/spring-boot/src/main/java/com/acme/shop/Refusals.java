@@ -10,7 +10,7 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
-/** What failures are in HTTP. */
+/** Maps failures to HTTP responses. */
 @RestControllerAdvice
 class Refusals {
     @ExceptionHandler

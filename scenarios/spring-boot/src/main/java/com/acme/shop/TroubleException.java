@@ -1,6 +1,6 @@
 package com.acme.shop;
 
-/** What {@link Trouble} throws. */
+/** The exception that {@link Trouble} throws. */
 final class TroubleException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

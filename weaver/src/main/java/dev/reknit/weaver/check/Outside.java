@@ -17,7 +17,7 @@ final class Outside {
             "javax/sql/", "a database",
             "java/lang/Process", "other processes");
 
-    /** Those among them that only compute. */
+    /** The classes of those packages that have no external effects. */
     private static final Set<String> HARMLESS = Set.of(
             "java/net/URI",
             "java/net/URLEncoder",
@@ -34,7 +34,7 @@ final class Outside {
 
     private Outside() {}
 
-    /** What the method of a subject reaches, such as "files". */
+    /** Returns the external resources that a method uses, such as "files". */
     static Set<String> places(Subject subject) {
         Set<String> places = new TreeSet<>();
         Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> places.add(place(owner, name)));

@@ -104,7 +104,7 @@ public final class Problems {
         return false;
     }
 
-    /** What was found, in order. */
+    /** Returns the problems in the order in which they were found. */
     public List<Problem> all() {
         return List.copyOf(all);
     }

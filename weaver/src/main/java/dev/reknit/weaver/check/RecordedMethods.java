@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the steps and undo methods of a class, and checks their overrides. An override of a step is a step, since each
  * replay would repeat it otherwise. An override of a workflow must declare itself, because its annotations determine
- * the stored name and key. For one thread.
+ * the stored name and key. Not thread-safe.
  */
 public final class RecordedMethods {
     private static final AnnotationModel UNDO = new AnnotationModel(WorkflowMethods.STEP, Map.of());

@@ -94,7 +94,7 @@ public record Subject(
         return new Hierarchy(type, index);
     }
 
-    /** What is known of types. */
+    /** Returns the lookup for types. */
     Types types() {
         return new Types(index);
     }

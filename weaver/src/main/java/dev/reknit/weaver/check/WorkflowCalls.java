@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Follows the calls of a workflow through the classes of its application. For one thread. */
+/** Follows the calls of a workflow through the classes of its application. Not thread-safe. */
 final class WorkflowCalls {
     static final String WORKFLOWS = "dev/reknit/workflow/Workflows";
 

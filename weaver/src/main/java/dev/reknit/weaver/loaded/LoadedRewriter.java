@@ -94,7 +94,7 @@ public final class LoadedRewriter {
                 return new Limits(next);
             }
             MethodVisitor tiers = new Limits(RuleAnnotations.ofLoaded(planned, next));
-            // What is wrapped first ends up outermost.
+            // The first wrapper that is added ends up outermost.
             if (planned.hasAttempts()) {
                 tiers = attempts(planned).wrap(type, method, tiers, context, pool, writing, reading);
             }

@@ -34,7 +34,7 @@ public final class ClassIndex {
     private final Map<String, Boolean> passOn = new ConcurrentHashMap<>();
     private final Carriers carriers = new Carriers(this);
 
-    /** Gives the bytes of class files. */
+    /** A source of class files. */
     @FunctionalInterface
     public interface ClassFiles {
         /**
@@ -56,7 +56,7 @@ public final class ClassIndex {
         }
     }
 
-    /** What a class loader sees. */
+    /** The class files that a class loader can see. */
     private record Loaded(ClassLoader from) implements ClassFiles {
         @Override
         public byte @Nullable [] read(String name) {

@@ -34,7 +34,7 @@ public final class CodeUses {
         this.index = index;
     }
 
-    /** What a method uses; nothing if its class does not declare it, or cannot be read. */
+    /** Returns the members that a method uses; empty if its class does not declare it, or cannot be read. */
     public Set<Use> of(Use method) {
         return classes.computeIfAbsent(method.owner(), this::uses).getOrDefault(method.member(), Set.of());
     }

@@ -14,7 +14,7 @@ public final class Marks {
     /** The descriptor of the annotation that gives the objects of a class replicas. */
     public static final String REDUNDANT = "Ldev/reknit/Redundant;";
 
-    /** What the names of generated members begin with. */
+    /** The prefix of the names of generated members. */
     public static final String PREFIX = "reknit$";
 
     /** The constant of a durable class that lists the classes that may occur in its state, separated by commas. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The class files of directories and jars, in order, with those of the running JDK before them. A jar
- * is opened when it is first asked, and stays open until {@link #close()}. For one thread.
+ * is opened when it is first asked, and stays open until {@link #close()}. Not thread-safe.
  */
 final class ClassPath implements Closeable {
     private static final String CLASS = ".class";

@@ -13,7 +13,7 @@ import org.aspectj.weaver.bcel.BcelWorld;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The types that AspectJ's matcher sees: class files from an index, none of them loaded. For one thread.
+ * The types that AspectJ's matcher sees: class files from an index, none of them loaded. Not thread-safe.
  *
  * <p>AspectJ's public {@code PointcutParser} would load the classes it is asked about. Each thread has a world of
  * its own in place of a lock: a lock that is held while a class loader is asked for a file can deadlock with that

@@ -44,9 +44,9 @@ final class Matcher {
     }
 
     /**
-     * What rules add to the methods of a class, by name and descriptor.
+     * Returns the annotations that rules add to the methods of a class, by name and descriptor.
      *
-     * @param candidates by rule, whether it may select any
+     * @param candidates for each rule, whether it may select any method
      */
     Map<String, List<Added>> match(ClassModel type, byte[] classFile, boolean[] candidates) {
         world.give(type.binaryName(), classFile);

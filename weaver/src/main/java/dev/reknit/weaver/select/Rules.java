@@ -45,7 +45,7 @@ public interface Rules {
         /** Nothing. */
         ForClass NOTHING = method -> List.of();
 
-        /** What is added to a method, in the order of the rules; empty for nothing. */
+        /** Returns the annotations that are added to a method, in the order of the rules; may be empty. */
         List<Added> of(MethodModel method);
 
         /** Returns why the rules could not be matched against the class, or null if they could. */
@@ -55,7 +55,7 @@ public interface Rules {
     }
 
     /**
-     * What a rule adds to a method.
+     * An annotation that a rule adds to a method.
      *
      * @param place the rule, as messages show it: {@code reknit.rules:3}
      */

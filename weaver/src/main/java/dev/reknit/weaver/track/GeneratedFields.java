@@ -23,7 +23,7 @@ import net.bytebuddy.utility.OpenedClassReader;
 /**
  * Finds the final fields that a constructor initializes from a clock or a random source. It follows such a value
  * through the statement that reads it, local variables, other fields, {@code this(…)} and the results of the
- * application's methods. For one thread.
+ * application's methods. Not thread-safe.
  */
 final class GeneratedFields {
     private final ClassModel type;

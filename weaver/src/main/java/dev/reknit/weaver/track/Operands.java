@@ -18,7 +18,7 @@ import net.bytebuddy.utility.OpenedClassReader;
  * instructions sends them directly to {@code mv}, and must leave the stack unchanged.
  */
 abstract class Operands extends MethodVisitor {
-    /** What is known of an operand. */
+    /** The known kind of an operand. */
     enum Kind {
         /** Nothing; it may even be an object under construction. */
         UNKNOWN,
@@ -55,12 +55,12 @@ abstract class Operands extends MethodVisitor {
         return kind == Kind.SELF || kind == Kind.FRESH || kind == Kind.OWN;
     }
 
-    /** What is known of an operand that has so many slots of stack above it. */
+    /** Returns the kind of the operand that is {@code above} slots below the top of the stack. */
     final Kind operand(int above) {
         return isKnown(above) ? stack[size - 1 - above] : Kind.UNKNOWN;
     }
 
-    /** Whether it is known what there is below so many slots of stack. */
+    /** Returns whether the operand that is {@code above} slots below the top of the stack is tracked. */
     final boolean isKnown(int above) {
         return above < size;
     }

@@ -35,7 +35,7 @@ final class PlainCreations extends ClassVisitor {
         this.nest = nest;
     }
 
-    /** Looks through the code of a class. */
+    /** Scans the code of a class. */
     static PlainCreations in(ClassReader classFile, ClassModel type, TrackedNest nest) {
         PlainCreations visitor = new PlainCreations(type, nest);
         classFile.accept(visitor, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);

@@ -27,7 +27,7 @@ public final class Connections implements AutoCloseable {
     /** The connections that calls may {@linkplain #hold hold}, if Reknit opens them itself. */
     private static final int MAX_HELD = 16;
 
-    /** The same for a pool of unknown size. */
+    /** The limit of held connections if the size of the pool is unknown. */
     private static final int MAX_HELD_OF_POOL = 4;
 
     /** Bounds the threads that are stuck in a driver or pool. */

@@ -180,7 +180,7 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    /** The same inside {@link #execute}. */
+    /** As the other {@code require}, for use inside {@link #execute}. */
     public void require(Connection connection, Table table) throws SQLException {
         if (!server.present.contains(table)) {
             if (!table.exists(connection)) {
@@ -197,8 +197,8 @@ public final class Database implements AutoCloseable {
     /**
      * Runs a transaction.
      *
-     * @throws IOException with the last {@link SQLException} as its cause, and then the outcome is unknown; or as thrown
-     *     by the work, which is rolled back
+     * @throws IOException with the last {@link SQLException} as its cause, and then the outcome is unknown; or as
+     *     thrown by the work, which is rolled back
      */
     public <T extends @Nullable Object> T transact(Work<T> work) throws IOException {
         return run(Mode.TRANSACTION, work);

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** A file of a folder, without what is in it. */
 public record FileRow(long number, String name, long size) {
-    /** Those of a folder, by name. */
+    /** Returns the files of a folder, ordered by name. */
     static List<FileRow> all(Connection connection, long folder) throws SQLException {
         return Sql.list(
                 connection,

@@ -86,7 +86,7 @@ public final class JdbcFolder implements RemoteFolder {
     }
 
     /**
-     * The same with another name of the lease.
+     * Opens a folder under a lease with a given name.
      *
      * @param place for messages
      */
@@ -115,7 +115,7 @@ public final class JdbcFolder implements RemoteFolder {
                 lease.close();
             }
         } catch (IOException expiresByItself) {
-            // What kept the folder from being opened is told.
+            // The failure to open the folder is the one to report.
         }
     }
 
@@ -221,7 +221,7 @@ public final class JdbcFolder implements RemoteFolder {
         files.remove(name);
     }
 
-    /** What a file had reads as zeros once it is deleted, so whoever reads is told before. */
+    /** A deleted file reads as zeros, so its readers are notified first. */
     private void transactWithout(@Nullable JdbcFile deleted, WriteChain.Change work) throws IOException {
         boolean done = false;
         try {

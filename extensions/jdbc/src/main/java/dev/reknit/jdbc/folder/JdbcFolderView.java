@@ -28,9 +28,9 @@ public final class JdbcFolderView extends ReadFolder {
     }
 
     /**
-     * Looks at a folder.
+     * Opens a read-only view of a folder.
      *
-     * @param database belongs to the folder from now on, which closes it with itself, or if there is no such folder
+     * @param database owned by the view, which closes it when it is closed, or if the folder does not exist
      */
     public static JdbcFolderView of(Database database, String name) {
         String place = database + "#" + name;
@@ -117,7 +117,7 @@ public final class JdbcFolderView extends ReadFolder {
             this.row = row;
         }
 
-        /** What a deleted file had reads as zeros. */
+        /** A deleted file reads as zeros. */
         @Override
         public int read(long position, ByteBuffer into) throws IOException {
             int length = (int) Math.max(0, Math.min(into.remaining(), row.size() - position));

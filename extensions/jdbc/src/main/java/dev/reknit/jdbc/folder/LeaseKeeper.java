@@ -91,7 +91,7 @@ public final class LeaseKeeper {
         }
     }
 
-    /** The program ends. It may write until it is gone, and then the next one shall not wait long. */
+    /** Shortens the lease at shutdown. The process may write until it exits, but its successor should not wait long. */
     void end() {
         millis = Math.min(millis, Leases.LAST_MILLIS);
         try {

@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives one object of a shared store to this process, or to {@link ObjectRows#EVERYBODY}: creates its row, takes it if no
- * process owns it, or waits for its owner. For one thread.
+ * Gives one object of a shared store to this process, or to {@link ObjectRows#EVERYBODY}: creates its row, takes it if
+ * no process owns it, or waits for its owner. Not thread-safe.
  */
 final class Acquisition {
     private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the version of an object without a lock. One statement compares it with the image of this process, and returns
- * the files if they differ. For one thread.
+ * the files if they differ. Not thread-safe.
  */
 final class RowRead implements Version {
     private final JdbcSharedStore store;

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * exception, calls that change only objects would wait whenever the database is slow or down. If such a method asks
  * after all, it gets the next free connection, or one beyond an exhausted HikariCP pool, and reserves from then on.
  *
- * <p>The call uses the reserved connection only if the pool is known not to route. Any other data source may depend on a
- * tenant that the method selects itself, so the reservation is exchanged for a new connection. Thread-safe.
+ * <p>The call uses the reserved connection only if the pool is known not to route. Any other data source may depend on
+ * a tenant that the method selects itself, so the reservation is exchanged for a new connection. Thread-safe.
  */
 final class ConnectionOrder implements PoolOrder.Pool {
     /** Pools whose connections do not depend on the state of the thread. Subclasses may override that. */
@@ -49,7 +49,7 @@ final class ConnectionOrder implements PoolOrder.Pool {
     private final PoolPriority priority = new PoolPriority();
     private final Semaphore overflow = new Semaphore(1);
 
-    /** What one thread has of the pool. */
+    /** The connections of the pool that one thread holds. */
     private static final class Holdings {
         /** The connections that it has opened. Any thread may close one. */
         final AtomicInteger open = new AtomicInteger();

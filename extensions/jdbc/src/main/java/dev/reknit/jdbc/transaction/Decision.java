@@ -85,7 +85,7 @@ final class Decision {
         return others.stream().allMatch(Participant::isSettled);
     }
 
-    /** Returns false if its store was closed: whoever opens that next deletes the row. */
+    /** Returns false if its store was closed; the next opening of that store deletes the row. */
     boolean isStillOwned() {
         return others.stream().noneMatch(each -> each instanceof LogParticipant log && log.isClosed());
     }

@@ -328,7 +328,7 @@ public final class JoinedConnection implements InvocationHandler {
         return transaction != null && transaction.connection() == own ? null : own;
     }
 
-    /** Takes its connection back from a unit that has ended. */
+    /** Reclaims its connection from a transaction that has ended. */
     void returned(Connection connection) throws SQLException {
         ended();
         if (closed) {

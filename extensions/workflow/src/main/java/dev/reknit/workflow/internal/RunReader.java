@@ -113,7 +113,7 @@ public interface RunReader {
         }
     }
 
-    /** What a run is doing. */
+    /** The current activity of a run. */
     enum Activity {
         /** It is blocked or has ended, or its records are not known. */
         NONE,

@@ -37,7 +37,7 @@ public record StoredRun(
     /** The reason of a run that waits for a message is this, followed by the name of the message. */
     public static final String RECEIVING = "message ";
 
-    /** Returns whether so many of its owners have died without progress that it may be the cause. */
+    /** Returns whether enough of its owners have died without progress to suspect the run itself. */
     public boolean isSuspect() {
         return claims >= SUSPECT_CLAIMS;
     }

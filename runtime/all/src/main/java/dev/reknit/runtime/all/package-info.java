@@ -1,4 +1,7 @@
-/** What makes a module of the jar that brings the others. Start reading at {@link dev.reknit.runtime.all.RuntimeOpener}. */
+/**
+ * The module declaration and support code of the jar that depends on all runtime jars. Start reading at
+ * {@link dev.reknit.runtime.all.RuntimeOpener}.
+ */
 @NullMarked
 package dev.reknit.runtime.all;
 

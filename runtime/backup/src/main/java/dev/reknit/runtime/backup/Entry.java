@@ -55,7 +55,9 @@ record Entry(
         return new Entry(path, kind, mode, user, group, modified, changed, file, size, target, content);
     }
 
-    /** Gives a file of a store, whose attributes hold positions instead, ordinary ones. */
+    /**
+     * Returns this entry with ordinary attributes. For a file of a store, the attribute fields hold positions instead.
+     */
     Entry privateIn(Entry folder) {
         return new Entry(
                 path,

@@ -17,7 +17,9 @@ public interface OuterTransaction extends Participant {
         return false;
     }
 
-    /** Gives a transaction that began before the atomic call the unit that it has to end. */
+    /**
+     * Attaches the pending atomic unit to a transaction that began before the atomic call, and that must end the unit.
+     */
     void attach(PendingUnit unit);
 
     /** An atomic call begins that can fail without ending the unit. */
@@ -38,7 +40,9 @@ public interface OuterTransaction extends Participant {
         return this;
     }
 
-    /** Reports that the outermost atomic call inside it has returned or thrown. Not called if it belongs to that call. */
+    /**
+     * Reports that the outermost atomic call inside it has returned or thrown. Not called if it belongs to that call.
+     */
     void returned();
 
     /**

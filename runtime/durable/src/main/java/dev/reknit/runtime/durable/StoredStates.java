@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the acknowledged states of a store's objects as of a time or position, without the application's classes.
- * Changes nothing in the store. For one thread.
+ * Changes nothing in the store. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */

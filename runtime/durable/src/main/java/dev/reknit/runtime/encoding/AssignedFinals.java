@@ -12,7 +12,7 @@ import java.util.Set;
  *   <li>those with a mutable library object that cannot be filled in place.
  * </ul>
  *
- * <p>For one thread.
+ * <p>Not thread-safe.
  */
 final class AssignedFinals {
     /** The constant with the names of a class's generated fields, separated by commas. */

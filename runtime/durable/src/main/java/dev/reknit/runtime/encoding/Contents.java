@@ -1,6 +1,8 @@
 package dev.reknit.runtime.encoding;
 
-/** What follows the fields of a built-in object, up to the end of its record. The ordinal is written. */
+/**
+ * The kind of data that follows the fields of a built-in object, up to the end of its record. The ordinal is stored.
+ */
 enum Contents {
     NONE('-', 0),
     /** References. */

@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Computes fingerprints of the effect that calls have on a replicated state, so that processes can compare effects.
  *
- * <p>A fingerprint is a 64-bit hash of each changed object's {@linkplain ObjectLabels label} and new contents, and of all
- * objects that have become reachable. It is the same in a process that has executed all earlier calls and in one that has
- * loaded their result. Its cost is proportional to the change: of a large collection or array it covers only the changed
- * keys or index ranges. Where those are unknown, it covers the whole collection and lists its label, so that other
- * processes do the same.
+ * <p>A fingerprint is a 64-bit hash of each changed object's {@linkplain ObjectLabels label} and new contents, and of
+ * all objects that have become reachable. It is the same in a process that has executed all earlier calls and in one
+ * that has loaded their result. Its cost is proportional to the change: of a large collection or array it covers only
+ * the changed keys or index ranges. Where those are unknown, it covers the whole collection and lists its label, so
+ * that other processes do the same.
  *
  * <p>Guarded by the lock of the state.
  *
@@ -42,7 +42,7 @@ public final class EffectFingerprints {
     private final Object root;
     private final ObjectLabels labels;
 
-    /** Of the large collections that have an order. */
+    /** The recorders of large ordered collections. */
     private final Map<Object, SpliceRecorder> recorders = new IdentityHashMap<>(0);
 
     /** The objects that the last fingerprint covers. */
@@ -129,7 +129,10 @@ public final class EffectFingerprints {
         }
     }
 
-    /** {@code whole} has the labels of the large objects to be hashed whole, and gets those for which nothing else works. */
+    /**
+     * {@code whole} has the labels of the large objects to be hashed whole, and gets those for which nothing else
+     * works.
+     */
     private long hash(Changes changes, long salt, Set<Long> whole) {
         Map<Object, List<Part>> written = new IdentityHashMap<>(4);
         ObjectLabels.Walk walk = labels.new Walk(salt, false);

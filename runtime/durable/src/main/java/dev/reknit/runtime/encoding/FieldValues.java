@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the saved fields of a woven object, so that they can be encoded one by one. For one thread. */
+/** Reads the saved fields of a woven object, so that they can be encoded one by one. Not thread-safe. */
 final class FieldValues extends StateWriter {
     private long[] primitives = {};
     private @Nullable Object[] objects = {};

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Identifies the objects of a replicated state across processes, and hashes references to them.
  *
  * <p>Object numbers differ between processes, and equal contents do not identify an object: two empty lists are not
- * interchangeable. So each object gets a <i>label</i>, a hash of the position at which it first became reachable. The label
- * stays when the object moves, and is saved with the state.
+ * interchangeable. So each object gets a <i>label</i>, a hash of the position at which it first became reachable. The
+ * label stays when the object moves, and is saved with the state.
  *
  * <p>A reference to a <i>small</i> object is hashed by contents rather than by label. A shared constant would otherwise
  * be an old object in a process that has stored it before, and a new one in a process that has loaded a copy.
@@ -48,7 +48,7 @@ final class ObjectLabels {
     /** The labels that calls have added which may still be rolled back. */
     private Map<Object, Long> tentative = new IdentityHashMap<>(4);
 
-    /** What the current hash may still read; negative if its object is not small. */
+    /** The remaining read budget of the current hash; negative if its object is not small. */
     private int budget;
 
     /** An object, and a label that it may get. */
@@ -243,7 +243,10 @@ final class ObjectLabels {
                 || isOtherState(value));
     }
 
-    /** Returns whether a value is a lambda, or anything else without saved contents. Its class name may differ by process. */
+    /**
+     * Returns whether a value is a lambda, or anything else without saved contents. Its class name may differ by
+     * process.
+     */
     private static boolean isCode(Object value) {
         return Serializers.of(value.getClass()) instanceof RefusedSerializer;
     }

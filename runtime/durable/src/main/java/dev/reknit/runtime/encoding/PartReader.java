@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the saved contents of an object in a form that is the same in every process. It leaves out object numbers,
- * capacities and the order of hash tables. For one thread.
+ * capacities and the order of hash tables. Not thread-safe.
  */
 final class PartReader extends StateWriter {
     /** The slot of the parts whose order has no meaning. */

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one class contributes to the state of its objects, from the constant {@code reknit$state} that the weaver writes: lines of
+ * The fields that one class contributes to the state of its objects, from the constant {@code reknit$state} that the weaver writes: lines of
  * text, the first for the class, one for each field in the order in which it is written.
  *
  * <pre>{@code
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * ~quantity I qty amount                  ~ not final; then former names
  * }</pre>
  *
- * @param formerNames of the class; empty in what was read from a store
+ * @param formerNames of the class; empty in a shape that was read from a store
  */
 record Shape(String name, List<String> formerNames, List<Field> fields) {
     /** The name of the constant. */

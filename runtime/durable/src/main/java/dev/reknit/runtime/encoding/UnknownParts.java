@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 
 /**
  * Finds the stored objects that cannot be created because they lead to a class or an enum constant that this version of
- * the application lacks. Behind a removed field they are kept as {@link UnknownObject}s. For one thread.
+ * the application lacks. Behind a removed field they are kept as {@link UnknownObject}s. Not thread-safe.
  */
 final class UnknownParts {
     private final StoredGraph stored;

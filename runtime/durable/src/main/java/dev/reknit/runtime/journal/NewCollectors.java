@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the JDK's collectors create tracked collections, whose changes are logged without a copy. In a call that is or may
- * be replayed they stay as they are: the hash of such a call covers every tracked collection that it fills.
+ * Makes the JDK's collectors create tracked collections, whose changes are logged without a copy. In a call that is or
+ * may be replayed they stay as they are: the hash of such a call covers every tracked collection that it fills.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

@@ -120,7 +120,7 @@ record BreakerSettings(
         return PackedCounts.reaches(tally, minimumCalls, failureRatio) ? reason(tally, "failed") : null;
     }
 
-    /** The same for slow calls. */
+    /** Returns the reason for opening if too many calls were slow; otherwise null. */
     @Nullable
     String slowTooOften(long tally) {
         return PackedCounts.reaches(tally, minimumCalls, slowCallRatio) ? reason(tally, "slow") : null;

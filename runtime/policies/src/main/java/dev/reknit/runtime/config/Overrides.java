@@ -123,7 +123,7 @@ public final class Overrides {
     }
 
     /**
-     * The same, for an annotation whose place is known.
+     * Applies the overrides to an annotation whose location is known.
      *
      * @param onMethod whether it is on the method itself; if not, the keys of the class apply too
      */

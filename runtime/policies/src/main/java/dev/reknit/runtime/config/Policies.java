@@ -54,7 +54,7 @@ public final class Policies {
                         method.isAnnotationPresent(annotation) ? Optional.of(On.METHOD) : Optional.empty());
     }
 
-    /** The same, with a lookup that also finds inherited annotations. */
+    /** As the other {@code of}, with a lookup that also finds inherited annotations. */
     public static Policies of(Collection<? extends Class<? extends Annotation>> annotations, Holding holding) {
         return new Policies(annotations, holding);
     }

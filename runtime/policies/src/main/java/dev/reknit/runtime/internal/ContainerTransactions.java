@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * commit beside those of a retry, an alternate or a fallback. Implementations are thread-safe.
  */
 public interface ContainerTransactions {
-    /** Those of the open containers. */
+    /** The instances of the open containers. */
     List<ContainerTransactions> OPEN = new CopyOnWriteArrayList<>();
 
     /**

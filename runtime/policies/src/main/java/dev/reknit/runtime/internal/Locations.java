@@ -27,7 +27,7 @@ public final class Locations {
         return parser(WORKING_DIRECTORY).path(value);
     }
 
-    /** The same, resolved against a folder other than the working directory. */
+    /** Parses a path, and resolves it against a folder other than the working directory. */
     public static Path path(Path base, String value) {
         return base.resolve(parser(base).path(value));
     }

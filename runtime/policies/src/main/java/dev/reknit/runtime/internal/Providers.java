@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Iterates over the providers of a service: those that {@link ServiceLoader} finds, then those of Reknit's optional
  * artifacts that it has missed. A jar merged from several keeps only one service file of each name, and relocation
  * leaves that name behind, unless the build is configured otherwise. Iteration can continue after a {@link
- * ServiceConfigurationError} or {@link LinkageError}. For one thread.
+ * ServiceConfigurationError} or {@link LinkageError}. Not thread-safe.
  */
 public final class Providers<S> implements Iterator<Provider<S>> {
     private final Class<S> service;

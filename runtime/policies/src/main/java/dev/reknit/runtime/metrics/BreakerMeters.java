@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code ft.circuitbreaker.*} counts and measures.
+ * The metrics {@code ft.circuitbreaker.*}.
  *
  * @hidden Internal; not part of the API.
  */

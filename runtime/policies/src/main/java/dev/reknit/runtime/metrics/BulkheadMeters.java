@@ -3,7 +3,7 @@ package dev.reknit.runtime.metrics;
 import java.util.function.LongSupplier;
 
 /**
- * What {@code ft.bulkhead.*} counts and measures.
+ * The metrics {@code ft.bulkhead.*}.
  *
  * @hidden Internal; not part of the API.
  */

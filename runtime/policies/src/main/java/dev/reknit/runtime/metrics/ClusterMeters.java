@@ -3,7 +3,7 @@ package dev.reknit.runtime.metrics;
 import java.util.function.ToLongFunction;
 
 /**
- * What {@code ft.cluster.*} counts of a member; to be held as long as that runs.
+ * The metrics {@code ft.cluster.*} of a member, which must hold them for as long as it runs.
  *
  * @hidden Internal; not part of the API.
  */

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.metrics;
 
 /**
- * What {@code ft.hedge.*} counts.
+ * The metrics {@code ft.hedge.*}.
  *
  * @hidden Internal; not part of the API.
  */

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.metrics;
 
 /**
- * What {@code ft.lock.*} counts and measures.
+ * The metrics {@code ft.lock.*}.
  *
  * @hidden Internal; not part of the API.
  */

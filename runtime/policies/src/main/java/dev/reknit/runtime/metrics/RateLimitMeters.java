@@ -1,7 +1,7 @@
 package dev.reknit.runtime.metrics;
 
 /**
- * What {@code ft.ratelimit.*} counts.
+ * The metrics {@code ft.ratelimit.*}.
  *
  * @hidden Internal; not part of the API.
  */

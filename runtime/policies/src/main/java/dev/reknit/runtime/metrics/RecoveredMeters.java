@@ -1,7 +1,7 @@
 package dev.reknit.runtime.metrics;
 
 /**
- * What {@code ft.atomic.recovered.total} counts.
+ * The metric {@code ft.atomic.recovered.total}.
  *
  * @hidden Internal; not part of the API.
  */

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.metrics;
 
 /**
- * What {@code ft.redundant.*} counts.
+ * The metrics {@code ft.redundant.*}.
  *
  * @hidden Internal; not part of the API.
  */

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.metrics;
 
 /**
- * What {@code ft.retry.*} counts.
+ * The metrics {@code ft.retry.*}.
  *
  * @hidden Internal; not part of the API.
  */

@@ -27,7 +27,7 @@ public final class StoreMeters {
         this(metrics, name, ended, () -> 0, objects, unsaved);
     }
 
-    /** The same for a store that can have outages. */
+    /** Creates the metrics of a store that can have outages. */
     public StoreMeters(
             Metrics metrics,
             String name,

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.metrics;
 
 /**
- * What {@code ft.timeout.*} counts and measures.
+ * The metrics {@code ft.timeout.*}.
  *
  * @hidden Internal; not part of the API.
  */

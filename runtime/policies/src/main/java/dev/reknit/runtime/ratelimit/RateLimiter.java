@@ -27,7 +27,7 @@ public final class RateLimiter implements RateLimitState {
     /** Null until a call has to wait. */
     private volatile @Nullable PermitQueue queue;
 
-    /** Set while {@link #retire} decides, and for good if it succeeds. */
+    /** Set while {@link #retire} decides, and permanently if it succeeds. */
     private volatile boolean retiring;
 
     /** Whether the callee has asked for a pause that may not be over. Written under the lock, after its end. */

@@ -89,7 +89,7 @@ public final class Pool {
         group.rerouted();
     }
 
-    /** Stops probing for good. From then on, only calls determine the health of members. */
+    /** Stops probing permanently. From then on, only calls determine the health of members. */
     public void stopProbes() {
         group.prober().stop();
     }

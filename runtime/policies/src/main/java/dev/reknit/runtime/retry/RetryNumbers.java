@@ -43,7 +43,7 @@ public record RetryNumbers(
         return violations(false);
     }
 
-    /** The same; the default {@code maxDuration} does not apply to a step of a workflow. */
+    /** Returns the invalid values. The default {@code maxDuration} does not apply to a step of a workflow. */
     public List<Violation> violations(boolean step) {
         List<Violation> found = new ArrayList<>();
         require(maxRetries >= -1, "maxRetries", maxRetries, "-1 (no limit), 0 or more", found);

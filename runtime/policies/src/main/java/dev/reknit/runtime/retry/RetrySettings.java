@@ -6,7 +6,8 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.time.Nanos;
 
 /**
- * The numbers of a {@link Retry}, checked. Durations are capped at 292 years, which nanoseconds in a {@code long} can hold.
+ * The numbers of a {@link Retry}, checked. Durations are capped at 292 years, which nanoseconds in a {@code long} can
+ * hold.
  *
  * @param maxRetries extra attempts; -1 for no limit
  * @param delayNanos the first wait
@@ -34,7 +35,7 @@ record RetrySettings(
         return of(retry, false);
     }
 
-    /** The same; a step may wait longer than the default {@code maxDuration}. */
+    /** Validates an annotation. A step of a workflow may wait longer than the default {@code maxDuration}. */
     static RetrySettings of(Retry retry, boolean step) {
         Violation.refuseAny(RetryNumbers.of(retry).violations(step), "Retry", "");
         Violation.refuseAny(RetryNumbers.jitterViolations(retry.jitterRatio()), "Retry", "");

@@ -49,7 +49,7 @@ final class FrameTable {
         return (int) (thread.getId() * GOLDEN_RATIO >>> 32);
     }
 
-    /** Begins a call; gives the index of its frame. */
+    /** Begins a call, and returns the index of its frame. */
     int begin(Thread me, long running) {
         while (true) {
             Frame[] all = frames;

@@ -34,7 +34,7 @@ public record PoolView(String field, String strategy, List<Member> members) {
      * @param leftMillis the remaining ejection time; 0 if it is in service
      */
     public record Member(String name, State state, int failures, int ejections, long leftMillis) {
-        /** The same, but down. */
+        /** Returns a copy in the state {@code DOWN}. */
         public Member asDown() {
             return new Member(name, State.DOWN, failures, ejections, 0);
         }

@@ -80,7 +80,7 @@ final class Proposer {
         return inTurn(new Operation(name, change));
     }
 
-    /** Has a majority of the current members accept a register's value again, even if the register is empty. */
+    /** Makes a majority of the current members accept a register's value again, even if the register is empty. */
     CompletableFuture<Outcome> rewrite(String name) {
         Operation operation = new Operation(name, Change.NONE);
         operation.mustWrite = true;

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 
 /**
  * Writes one cargo to a site during one term. Bytes that the site has are not sent again, even after a restart, and a
- * local file replaces the site's copy only if its checksums hold. For one thread.
+ * local file replaces the site's copy only if its checksums hold. Not thread-safe.
  */
 final class Upload {
     private static final int SMALL_EXTENT = 256 << 10;

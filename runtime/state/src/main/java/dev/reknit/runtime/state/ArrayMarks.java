@@ -71,7 +71,7 @@ final class ArrayMarks {
         }
     }
 
-    /** What is to be saved before a write. */
+    /** The extent of the array that must be saved before a write. */
     enum Save {
         NOTHING,
         ELEMENT,

@@ -27,10 +27,10 @@ public interface Residence {
     }
 
     /** Runs before the default {@link #enter} takes the lock. */
-    default void awaitHandover() {}
+    void awaitHandover();
 
     /** Runs after the default {@link #enter} has taken the lock. */
-    default void acquire() {}
+    void acquire();
 
     /** Returns the object's place in the order of locking, which is the same in all processes. */
     int rank();
@@ -41,7 +41,7 @@ public interface Residence {
      * @hidden Internal; not part of the API.
      */
     interface Completion {
-        /** Returns that of this thread's outermost call; null if it has none yet. */
+        /** Returns the completion of this thread's outermost call; null if it has none yet. */
         static @Nullable Completion current() {
             return UndoLog.ofThread().completion;
         }
@@ -51,7 +51,9 @@ public interface Residence {
             UndoLog.ofThread().completion = completion;
         }
 
-        /** Runs after the last scope has closed. Throws only if the call has kept its changes, and they do not commit. */
+        /**
+         * Runs after the last scope has closed. Throws only if the call has kept its changes, and they do not commit.
+         */
         void complete(boolean isRolledBack);
     }
 }

@@ -16,7 +16,7 @@ final class Rollback {
     private List<RestoreFailure> damages = List.of();
     private int restored;
 
-    /** Those of the snapshots that are made of touches, and must not get into the log. */
+    /** The snapshots that were created for touches, and must not enter the undo log. */
     private final Set<GraphSnapshot> ofTouches = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
     private final List<Runnable> toLog = new ArrayList<>(0);

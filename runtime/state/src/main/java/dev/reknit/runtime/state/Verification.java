@@ -32,7 +32,7 @@ public final class Verification {
         OFF,
         /** Commits and rollbacks. */
         ON,
-        /** The same without the comparisons that only a small state gets, and that can hide a missed change. */
+        /** Verifies, but omits the comparisons that only small states get, since they can hide a missed change. */
         STRICT
     }
 

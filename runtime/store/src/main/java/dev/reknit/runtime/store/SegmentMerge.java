@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
 
 /**
  * The intact records of one segment, collected from a damaged file and from its copies. The first source that has a
- * record provides it, so a record that was erased from the store stays erased. For one thread.
+ * record provides it, so a record that was erased from the store stays erased. Not thread-safe.
  */
 final class SegmentMerge implements AutoCloseable {
     private static final int CHUNK = 1 << 20;

@@ -16,7 +16,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** What customers can ask for. */
+/** The HTTP endpoints for customers. */
 @RestController
 class Counter {
     private final Checkout checkout;

@@ -6,7 +6,10 @@ import dev.reknit.Journaled;
 import dev.reknit.Key;
 import java.util.UUID;
 
-/** Durable classes in others, whose private members each may use; two of them are one class before and after it was renamed. */
+/**
+ * Durable classes in others, whose private members each may use; two of them are one class before and after it was
+ * renamed.
+ */
 public final class Nested {
     private Nested() {}
 
@@ -38,7 +41,7 @@ public final class Nested {
             return id + " " + count + " " + part.sum + " " + part.twice.sum;
         }
 
-        /** Of the same nest. */
+        /** A nestmate of the enclosing class. */
         private static final class Part {
             private final Twice twice = new Twice();
             private long sum;

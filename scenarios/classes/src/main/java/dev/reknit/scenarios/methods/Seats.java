@@ -5,7 +5,7 @@ import dev.reknit.Retry;
 import java.util.HashSet;
 import java.util.Set;
 
-/** What its callers guard by its own monitor, as they did before its methods were checkpointed. */
+/** An object whose callers synchronize on its monitor, as they did before its methods were checkpointed. */
 public final class Seats {
     private final Set<String> taken = new HashSet<>();
 

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /** Second attempts beside slow ones; last results; futures; budgets. */
 public final class Hedged {
-    /** What {@link #known} asks. */
+    /** The source that {@link #known} calls. */
     public Callable<String> source = () -> "";
 
     @Hedge(delay = 20)

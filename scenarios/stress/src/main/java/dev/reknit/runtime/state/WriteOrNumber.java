@@ -8,7 +8,10 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.JZ_Result;
 
-/** An object that is watched from its birth is written while it gets its number, which must not be lost: it would be saved as another one. */
+/**
+ * An object that is watched from its birth is written while it gets its number, which must not be lost: it would be
+ * saved as another one.
+ */
 @JCStressTest
 @Outcome(id = "7, true", expect = Expect.ACCEPTABLE, desc = "numbered and told")
 @Outcome(expect = Expect.FORBIDDEN, desc = "the number is lost, or the write")
@@ -31,7 +34,7 @@ public class WriteOrNumber extends Kept {
         KEEPER.keep(this, 7);
     }
 
-    /** Looks at both. */
+    /** Reads the outcome after both actors have finished. */
     @Arbiter
     public void look(JZ_Result result) {
         result.r1 = KEEPER.number(this);

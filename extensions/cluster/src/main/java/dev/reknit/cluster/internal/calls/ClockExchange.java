@@ -67,7 +67,7 @@ public final class ClockExchange {
         return ready;
     }
 
-    /** Starts a round without waiting for it, and returns whether any member has ever answered. For one thread. */
+    /** Starts a round without waiting for it, and returns whether any member has ever answered. Not thread-safe. */
     public boolean exchange() {
         long skew = wall.getAsLong() - clock.millis();
         skewedRounds = Math.abs(skew) > ClusterClock.TOLERANCE_MILLIS ? skewedRounds + 1 : 0;

@@ -78,7 +78,7 @@ public final class Tls {
     }
 
     /**
-     * Reads the credentials again, and returns whether they have changed. For one thread.
+     * Reads the credentials again, and returns whether they have changed. Not thread-safe.
      *
      * @throws IllegalArgumentException if the new ones are invalid; the previous ones stay in use
      */

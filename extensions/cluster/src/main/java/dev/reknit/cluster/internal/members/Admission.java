@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * member with damaged files is rebuilt the same way. One that cannot write stops until its disk accepts writes again.
  *
  * <p>If all members are running and none has a group, one founds it: the first by name among those with existing data,
- * or else among all. For one thread.
+ * or else among all. Not thread-safe.
  */
 public final class Admission {
     private static final long MIN_RESTART_NANOS = TimeUnit.SECONDS.toNanos(1);

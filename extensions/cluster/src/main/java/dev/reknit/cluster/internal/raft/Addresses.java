@@ -15,7 +15,7 @@ import java.util.Set;
 /**
  * Reconnects to members whose name resolves to a new address. Ratis would keep using the old one: for 30 seconds if it
  * refuses connections, and until TCP gives up if it drops packets. The moved member could then reach the others and
- * serve reads, but would receive no entries. For one thread.
+ * serve reads, but would receive no entries. Not thread-safe.
  */
 public final class Addresses {
     private final ClusterSettings settings;

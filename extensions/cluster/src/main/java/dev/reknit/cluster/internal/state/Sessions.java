@@ -11,7 +11,7 @@ import java.util.UUID;
 
 /**
  * Deduplicates calls that were sent twice. It keeps the numbers of each process's applied calls as ranges, which have
- * gaps only where a call never arrived. For one thread.
+ * gaps only where a call never arrived. Not thread-safe.
  */
 final class Sessions {
     /** The process with the oldest call is forgotten when there are more than this. */

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.changes;
 
-/** What change detection has to know about the way in which an object journals its calls. */
+/** The properties of an object's journaling mode on which change detection depends. */
 public interface JournalMode {
     /**
      * Returns whether recovery may run calls again. Their results can then depend on more than the values in the state,

@@ -9,9 +9,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encodings that are still to be {@linkplain SecondLook compared} with the parts. Tracking of a part starts when it is
- * encoded, so both the barrier and the encoding can miss a write that another thread makes at that moment. Guarded by the
- * object's lock, unless stated otherwise.
+ * The encodings that are still to be {@linkplain SecondLook compared} with the parts. Tracking of a part starts when it
+ * is encoded, so both the barrier and the encoding can miss a write that another thread makes at that moment. Guarded
+ * by the object's lock, unless stated otherwise.
  */
 final class PendingVerifications {
     private final PendingChanges pending;
@@ -19,7 +19,7 @@ final class PendingVerifications {
     private final BiConsumer<Object, @Nullable Object> foundKey;
     private final Predicate<Object> isChanged;
 
-    /** That of the last journal record, which is verified before the next one is encoded. */
+    /** The check of the last journal record, which completes before the next record is encoded. */
     private @Nullable SecondLook ofRecord;
 
     private volatile @Nullable SecondLook ofFile;
@@ -70,7 +70,9 @@ final class PendingVerifications {
         }
     }
 
-    /** For a tracked part, the comparison is also a fallback that would hide a missing barrier from strict verification. */
+    /**
+     * For a tracked part, the comparison is also a fallback that would hide a missing barrier from strict verification.
+     */
     private void verifyUntracked(SecondLook comparison, Consumer<Object> found) {
         comparison.lookAtKeys((collection, key) -> {});
         comparison.goOn(Long.MAX_VALUE, isChanged, each -> {

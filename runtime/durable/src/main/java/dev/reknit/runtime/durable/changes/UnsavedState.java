@@ -52,7 +52,7 @@ public final class UnsavedState implements ObjectTable.Listener {
     /** The buffers of the last record, unless they are large. It is verified before they are overwritten. */
     private @Nullable EncodedCheckpoint reusable;
 
-    /** An object that is loaded for one call would keep its buffers in vain, so the first ones are dropped. */
+    /** An object that is loaded for one call would never reuse its buffers, so the first ones are dropped. */
     private boolean hasEncodedRecord;
 
     /** The last part number before the record whose outcome is still open. */
@@ -181,7 +181,9 @@ public final class UnsavedState implements ObjectTable.Listener {
 
     // ---- comparisons
 
-    /** Runs an action with the object's lock and returns its result; false if calls keep the lock busy. For any thread. */
+    /**
+     * Runs an action with the object's lock and returns its result; false if calls keep the lock busy. For any thread.
+     */
     public boolean betweenCalls(BooleanSupplier action) {
         return BetweenCalls.run(object().lock(), () -> watchList.suspend(action));
     }
@@ -583,7 +585,9 @@ public final class UnsavedState implements ObjectTable.Listener {
         return compareHandedOutBeforeCall() || drift().hasStrayed();
     }
 
-    /** Notes that the replicas are equal. A part with a queued write is not tracked, and may differ again at any time. */
+    /**
+     * Notes that the replicas are equal. A part with a queued write is not tracked, and may differ again at any time.
+     */
     public void inLine() {
         drift().inLine();
         if (!pending.outsideWrites().isEmpty()) {
@@ -608,7 +612,9 @@ public final class UnsavedState implements ObjectTable.Listener {
         return self != null && table.reaches(self, part);
     }
 
-    /** Returns whether a changed object may be a part, because it was one once, or because the state was never saved. */
+    /**
+     * Returns whether a changed object may be a part, because it was one once, or because the state was never saved.
+     */
     public boolean mayHave(Object object) {
         return !hasCheckpoint() || table.isKnown(object);
     }

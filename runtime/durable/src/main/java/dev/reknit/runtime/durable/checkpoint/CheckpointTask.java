@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * continue. It runs on the store's checkpoint writer, so there is one at a time. The caller keeps the object reachable.
  */
 final class CheckpointTask {
-    /** If merging has failed for so many increments, a full checkpoint is taken from the object. */
+    /** If merging has failed for this many increments, a full checkpoint is taken from the object. */
     private static final int MAX_INCREMENTS = 256;
 
     private static final long MAX_SHUTDOWN_WAIT_SECONDS = 5;
@@ -93,7 +93,8 @@ final class CheckpointTask {
     /**
      * Writes the checkpoint. If that fails, the earlier ones are intact, and the next one has its changes.
      *
-     * @throws IllegalStateException if the object was not recovered, so that a checkpoint would replace its stored state
+     * @throws IllegalStateException if the object was not recovered, so that a checkpoint would replace its stored
+     *     state
      * @throws StateCaptureException if a part cannot be saved
      * @throws dev.reknit.runtime.store.StoreException if the file cannot be written
      */
@@ -282,7 +283,7 @@ final class CheckpointTask {
             files.prune();
             merge(file);
         }
-        // A caller that is told that its checkpoint is durable needs the list of files to be durable, too.
+        // Before a checkpoint is acknowledged as durable, the list of files must be durable too.
         long list = files.appendList(file);
         boolean awaited = reason == CheckpointReason.ASKED;
         if (awaited) {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps an object reachable while it has changes that neither the journal nor a checkpoint has, so that the garbage
- * collector cannot lose them. An abandoned object gets no calls. So one that has been idle for some seconds is saved and
- * unpinned, and one that is in use is not. An object with a checkpoint interval is left to the {@link Triggers}.
+ * collector cannot lose them. An abandoned object gets no calls. So one that has been idle for some seconds is saved
+ * and unpinned, and one that is in use is not. An object with a checkpoint interval is left to the {@link Triggers}.
  *
  * <p>It is also pinned while it <i>may</i> have such changes: after a caller got a {@linkplain WatchList watched part},
  * until that was compared. Thread-safe.
@@ -130,7 +130,7 @@ final class UnsavedPin {
         }
     }
 
-    /** Has the checkpoint writer compare the watched parts; later, if calls keep the lock busy. */
+    /** Makes the checkpoint writer compare the watched parts; later, if calls keep the lock busy. */
     private CompletableFuture<@Nullable Void> compare() {
         Object self = pinned;
         return object.store().writer().submit(() -> {
@@ -230,7 +230,7 @@ final class UnsavedPin {
         return pinned != null;
     }
 
-    /** Unpins the object for good. */
+    /** Unpins the object permanently. */
     synchronized void close() {
         closed = true;
         unpin();

@@ -16,12 +16,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the journal of an object replayable: a command has to meet the same state in recovery as it did at first. So all
- * other changes are logged as a checkpoint before it, and the changes of a call that may not be deterministic are logged
- * after it. Guarded by the object's lock.
+ * Keeps the journal of an object replayable: a command has to meet the same state in recovery as it did at first. So
+ * all other changes are logged as a checkpoint before it, and the changes of a call that may not be deterministic are
+ * logged after it. Guarded by the object's lock.
  */
 public final class CommandJournal extends CallJournal {
-    /** After so many calls on a constructed object, most of its state is new, and tracking the parts does not pay. */
+    /** After this many calls on a constructed object, most of its state is new, and tracking the parts does not pay. */
     private static final int MAX_FIRST_CALLS = 1 << 12;
 
     /** The copies that a call makes before its body runs. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The atomic unit of a transaction that began before the first atomic method. Its scope encloses those of all atomic
  * methods in the transaction. So the objects that they change stay locked, and can be rolled back, until the
- * transaction ends. For one thread.
+ * transaction ends. Not thread-safe.
  */
 public final class TransactionUnit implements PendingUnit {
     private final AtomicUnit unit;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds in the undo log the durable objects that an atomic unit has changed, and enlists their stores. It rejects a
  * change to a part of an object that the unit has not locked: others may have seen that change, or saved it without the
- * rest. For one thread.
+ * rest. Not thread-safe.
  */
 public final class UnitChanges implements ChangedObjects {
     private final AtomicUnit unit;
@@ -122,7 +122,9 @@ public final class UnitChanges implements ChangedObjects {
                                         .equals(journal.object().type().store()));
     }
 
-    /** An object whose change was missed takes no part in the commit. One with older unsaved changes is verified later. */
+    /**
+     * An object whose change was missed takes no part in the commit. One with older unsaved changes is verified later.
+     */
     private void verifyUnchanged() {
         for (CallJournal each : locked) {
             UnsavedState state = each.unsaved();

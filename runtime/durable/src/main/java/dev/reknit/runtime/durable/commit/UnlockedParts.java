@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects an atomic unit that has changed an untracked part, such as an array or a date, of a durable object which it
- * has not locked. For one thread.
+ * has not locked. Not thread-safe.
  */
 final class UnlockedParts {
     private final UndoLog log;
@@ -78,9 +78,10 @@ final class UnlockedParts {
     /**
      * Returns whether a changed part is in the state of an object that a unit has not locked.
      *
-     * @param hasOwner whether a locked object has or owns the part, and so commits the change. The other one has then most
-     *     likely given it away, and waiting for its lock could deadlock a correct program. While a call on it runs, it
-     *     counts as not having the part; should it have it, it saves the change by itself, as after a journaled call
+     * @param hasOwner whether a locked object has or owns the part, and so commits the change. The other one has then
+     *     most likely given it away, and waiting for its lock could deadlock a correct program. While a call on it
+     *     runs, it counts as not having the part; should it have it, it saves the change by itself, as after a
+     *     journaled call
      */
     static boolean isIn(UnsavedState state, Object part, AtomicUnit unit, boolean hasOwner) {
         if (hasOwner) {

@@ -12,6 +12,17 @@ import org.jspecify.annotations.Nullable;
  * reload. Thread-safe.
  */
 public interface MovableObject extends Residence {
+    @Override
+    void enter(long limitNanos, Runnable lock);
+
+    /** Unused, since {@link #enter} is overridden. */
+    @Override
+    default void awaitHandover() {}
+
+    /** Unused, since {@link #enter} is overridden. */
+    @Override
+    default void acquire() {}
+
     /** Returns null unless an object is movable. */
     static @Nullable MovableObject of(Object object) {
         return of(InstanceLock.of(object));

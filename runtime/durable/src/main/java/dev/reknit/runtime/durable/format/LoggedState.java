@@ -33,7 +33,7 @@ public record LoggedState(
                 to -> section.forEach((type, bytes, length) -> to.take(type, bytes)));
     }
 
-    /** Joins the parts of the checkpoints of one object. For one thread. */
+    /** Joins the parts of the checkpoints of one object. Not thread-safe. */
     public static final class Parts {
         private List<Chunked> records = new ArrayList<>(0);
 
@@ -49,7 +49,9 @@ public record LoggedState(
             }
         }
 
-        /** Adds the next part. Returns the checkpoint that it completes; null if more follows, or its start is pruned. */
+        /**
+         * Adds the next part. Returns the checkpoint that it completes; null if more follows, or its start is pruned.
+         */
         public @Nullable LoggedState add(JournalRecord.CheckpointPart record) {
             LoggedPart part = record.part();
             if (part.isFirst()) {

@@ -96,7 +96,7 @@ public final class ObjectCompaction {
                     return merged;
                 }
             } catch (StateReadException | StoreCorruptException damaged) {
-                // Carrying loses nothing, so the object recovers if a good copy of its file is put back.
+                // Carrying the records loses nothing, so the object recovers if an intact copy of its file is restored.
             }
         }
         clearCarried();

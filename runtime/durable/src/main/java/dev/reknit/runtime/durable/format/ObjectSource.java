@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that a store has of one object. Recovery and compaction both read it from here. For one thread. */
+/** Everything that a store has of one object. Recovery and compaction both read it from here. Not thread-safe. */
 public final class ObjectSource implements RecordSource {
     private final StoreIndex index;
     private final Identity identity;

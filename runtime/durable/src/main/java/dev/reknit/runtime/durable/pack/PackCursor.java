@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the entries of several packs in the order of their identities; the newest pack wins. For one thread. */
+/** Reads the entries of several packs in the order of their identities; the newest pack wins. Not thread-safe. */
 public final class PackCursor {
     private final List<Position> positions = new ArrayList<>();
     private final @Nullable Consumer<String> skipped;
@@ -91,7 +91,9 @@ public final class PackCursor {
         this(packs, null);
     }
 
-    /** The same, but skips damaged blocks and reports their ranges of keys, unless {@code skipped} is null. */
+    /**
+     * As the other constructor, but skips damaged blocks and reports their key ranges, unless {@code skipped} is null.
+     */
     public PackCursor(List<Pack> packs, @Nullable Consumer<String> skipped) {
         packs.forEach(each -> positions.add(new Position(each)));
         this.skipped = skipped;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Finds the current packs among the snapshots of a store, and the ones that are missing. For one thread. */
+/** Finds the current packs among the snapshots of a store, and the ones that are missing. Not thread-safe. */
 public final class PackFinder {
     private final Store store;
     private final NavigableMap<Long, Head> heads = new TreeMap<>();

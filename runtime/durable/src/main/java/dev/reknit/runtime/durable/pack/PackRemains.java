@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The intact blocks of a pack that may be damaged or missing, and the ranges of keys between them. For one thread. */
+/** The intact blocks of a pack that may be damaged or missing, and the ranges of keys between them. Not thread-safe. */
 public final class PackRemains {
     private final String label;
     private final List<Supplier<PackBlock>> blocks = new ArrayList<>();
@@ -70,7 +70,9 @@ public final class PackRemains {
         }
     }
 
-    /** The first item after damage is skipped: without an index, it cannot be told from the end of a long block. */
+    /**
+     * The first item after damage is skipped: without an index, it is indistinguishable from the end of a long block.
+     */
     private void scan(DirectAccess access, Snapshot snapshot) {
         Identity last = null;
         boolean isInGap = true;

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The arguments of a call for each replica: the primary gets the caller's, standbys get copies. For one thread. */
+/** The arguments of a call for each replica: the primary gets the caller's, standbys get copies. Not thread-safe. */
 final class ReplicaArguments {
     private final ReplicaSet replicas;
     private final @Nullable Object[] given;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A temporary instance that executes the logged calls of a replicated object which the application has not constructed
- * in this process. It joins no store, so it never competes with an instance of the application. For one thread.
+ * in this process. It joins no store, so it never competes with an instance of the application. Not thread-safe.
  */
 public final class StandIn {
     private static final ThreadLocal<@Nullable StandIn> CURRENT = new ThreadLocal<>();

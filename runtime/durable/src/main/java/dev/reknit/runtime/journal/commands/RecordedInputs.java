@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The time and randomness of a journaled call. Its entry records them, so a replay gets the same. Time stands still
  * during the call, but {@link #nanoTime} advances by a microsecond with each reading, so that waiting loops end. Random
  * numbers come from the entry's seed. UUIDs come from a {@link UuidSecret}, which is generated only when the call asks
- * for one. For one thread.
+ * for one. Not thread-safe.
  */
 public final class RecordedInputs {
     private static final long STEP_NANOS = TimeUnit.MICROSECONDS.toNanos(1);

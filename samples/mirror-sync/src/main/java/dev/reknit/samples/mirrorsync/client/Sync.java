@@ -63,7 +63,7 @@ public final class Sync {
         }
     }
 
-    /** What has been copied. */
+    /** Returns the index of the copied files. */
     public Index index() {
         return index;
     }

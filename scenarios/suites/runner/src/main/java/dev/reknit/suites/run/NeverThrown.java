@@ -1,6 +1,6 @@
 package dev.reknit.suites.run;
 
-/** What nothing throws, so that a policy about it never has a reason to act. */
+/** An exception that is never thrown, so that a policy restricted to it never acts. */
 public final class NeverThrown extends RuntimeException {
     private static final long serialVersionUID = 1;
 
