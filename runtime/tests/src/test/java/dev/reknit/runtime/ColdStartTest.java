@@ -7,13 +7,17 @@ import dev.reknit.CircuitBreaker;
 import dev.reknit.Journaled;
 import dev.reknit.Retry;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,6 +73,11 @@ class ColdStartTest {
             retry.RetryDeadline retry.RetryLayer time.Frame time.Frame$Padded time.FrameTable
             time.Scheduler$Cancellable time.TimeoutWatchdog time.Watch ~RefusedCallException ~RetryAfter ~Verdict
             """;
+
+    /** The resource with the top-level classes that opening a store and one commit may load. */
+    private static final String STORE_CLASSES = "/store-classes.txt";
+
+    private static final int MAX_STORE_LAMBDAS = 210;
 
     @TempDir
     Path directory;
@@ -134,10 +143,7 @@ class ColdStartTest {
 
     private void assertLoads(String use, String expected, String allowed) throws Exception {
         List<String> loaded = loadedBy(use);
-        Set<String> own = matching(loaded, "dev.reknit").stream()
-                .filter(each -> !each.startsWith(ColdStartTest.class.getName()))
-                .map(each -> each.replace("dev.reknit.runtime.", "").replace("dev.reknit.", "~"))
-                .collect(Collectors.toSet());
+        Set<String> own = ownClasses(loaded);
 
         assertThat(own).contains(expected);
         own.removeAll(List.of(allowed.split("\\s+")));
@@ -168,20 +174,52 @@ class ColdStartTest {
     }
 
     @Test
-    void store_loadsOnlyTheSerializersInUse() throws Exception {
+    void firstCommit_loadsOnlyTheListedClasses() throws Exception {
         for (String run : List.of("created", "recovered")) {
             List<String> loaded = loadedBy("store");
+            Set<String> own = ownClasses(loaded).stream()
+                    .map(each -> each.replaceFirst("\\$.*", ""))
+                    .collect(Collectors.toCollection(TreeSet::new));
 
-            assertThat(loaded).as(run).contains("dev.reknit.runtime.encoding.MutableCollections");
-            assertThat(matching(
-                            loaded, "dev.reknit.runtime.encoding.(Times|Holders|Comparators|Views|Former)\\$\\$Lambda"))
-                    .as(run)
+            assertThat(own).as(run).contains("durable.commit.RedoJournal", "encoding.MutableCollections");
+            own.removeAll(storeClasses());
+            assertThat(own)
+                    .as("%s: classes that are not in %s", run, STORE_CLASSES)
                     .isEmpty();
+            assertThat(matching(loaded, "dev.reknit.*\\$\\$Lambda").size())
+                    .as("%s: lambdas", run)
+                    .isLessThanOrEqualTo(MAX_STORE_LAMBDAS);
             assertThat(matching(
-                            loaded, "javax.management.MBeanServerFactory|com.github.benmanes.caffeine.cache.Caffeine"))
+                            loaded,
+                            "javax.management.MBeanServerFactory|com.github.benmanes|java.lang.runtime.ObjectMethods"))
                     .as(run)
                     .isEmpty();
         }
+    }
+
+    @Test
+    void listedStoreClasses_belongToNoUnusedFeature() throws IOException {
+        assertThat(matching(
+                        storeClasses(),
+                        "journal.commands.(Arguments|Done|RecordedInputs|Replay)|durable.commands.CommandJournal"))
+                .as("command logging")
+                .isEmpty();
+        assertThat(matching(storeClasses(), "state.JdkValues|encoding.(Times|Holders|Comparators|Views|Linked)$"))
+                .as("codecs of other classes")
+                .isEmpty();
+    }
+
+    private static List<String> storeClasses() throws IOException {
+        try (InputStream in = Objects.requireNonNull(ColdStartTest.class.getResourceAsStream(STORE_CLASSES))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+        }
+    }
+
+    private static Set<String> ownClasses(List<String> loaded) {
+        return matching(loaded, "dev.reknit").stream()
+                .filter(each -> !each.startsWith(ColdStartTest.class.getName()))
+                .map(each -> each.replace("dev.reknit.runtime.", "").replace("dev.reknit.", "~"))
+                .collect(Collectors.toSet());
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A declared type in which type variables are replaced by their actual types.
@@ -91,5 +92,16 @@ record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
                 return;
             }
         }
+    }
+
+    // Written out, since the generated methods take 20 ms to link.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ResolvedType that && raw == that.raw && arguments.equals(that.arguments);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * raw.hashCode() + arguments.hashCode();
     }
 }

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is in a log, and where; made by reading it once when its store is opened, and kept by those who write. Safe for
- * use by several threads.
+ * The index of the objects in a journal, and of their records. It is built by one scan when the store is opened, and
+ * updated with each append. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -27,13 +27,13 @@ public final class LogIndex implements RecordReader {
     private final Map<Long, LoggedObject> objects = new ConcurrentHashMap<>();
     private final Map<Named, Long> numbers = new ConcurrentHashMap<>();
 
-    /** Where the last run of the program that ended in good order says so; 0 if none does. */
+    /** The position of the last record of a clean shutdown; 0 if there is none. */
     private volatile long endedWell;
 
     private final UnitIndex units = new UnitIndex();
     private final ObjectRecords records = new ObjectRecords();
 
-    /** The keys of {@link #numbers}, in order. Null until somebody pages through them. */
+    /** The keys of {@link #numbers}, in order. Null until a page of them is requested. */
     private @Nullable NavigableSet<Named> sorted;
 
     /** The positions of the tombstones that no pack has yet. */
@@ -151,13 +151,13 @@ public final class LogIndex implements RecordReader {
                 : findOrName(number, named.name(), named.key());
     }
 
-    /** Notes the mark of a void record. A replay writes it without a declaration, so the object may have been evicted. */
+    /** Notes an abort record. A replay writes it without a declaration, so the object may have been evicted. */
     synchronized void aborted(LoggedObject object, long position, long entry) {
         object.aborted(position, entry);
         objects.putIfAbsent(object.number(), object);
     }
 
-    /** Takes note of what became of an atomic unit. */
+    /** Notes the outcome of an atomic unit. */
     public void unit(long position, UnitRecord record) {
         if (record.kind().isKept()) {
             for (UnitRecord.Part each : record.parts()) {
@@ -176,7 +176,7 @@ public final class LogIndex implements RecordReader {
         units.note(position, record);
     }
 
-    /** The atomic units that other stores take part in. */
+    /** Returns the atomic units that have other participants. */
     public UnitIndex units() {
         return units;
     }
@@ -186,27 +186,27 @@ public final class LogIndex implements RecordReader {
     }
 
     /**
-     * Reads what the log has of one object, declarations, calls and checkpoints; records of others may be among them.
+     * Reads the declarations, calls and checkpoints of one object. Records of other objects may be among them.
      *
-     * @param store the log's
+     * @param store has the journal
      * @param from the first position
-     * @throws dev.reknit.runtime.store.StoreException if the log cannot be read
+     * @throws dev.reknit.runtime.store.StoreException if the journal cannot be read
      */
     public void read(Store store, LoggedObject object, long from, RecordReader reader) {
         records.read(store, object, from, reader);
     }
 
-    /** Nobody will read the records of an object again. */
+    /** Drops the cached records of an object that was recovered. */
     void recovered(LoggedObject object) {
         records.forget(object);
     }
 
-    /** What there is of the object with a number; null if there is nothing. */
+    /** Returns the object with a number; null if the journal has no record of it. */
     public @Nullable LoggedObject find(long number) {
         return objects.get(number);
     }
 
-    /** The number of the object with a name and key, if the log declares it; else 0. */
+    /** Returns the number of the object with a name and key; 0 if the journal does not declare it. */
     public long numberOf(String name, @Nullable String key) {
         return numbers.getOrDefault(new Named(name, key), 0L);
     }
@@ -331,22 +331,24 @@ public final class LogIndex implements RecordReader {
         return objects.size() + removed.size();
     }
 
-    /** Whether a run of the program ended in good order behind a position: no call was under way there that never came to its end. */
+    /**
+     * Returns whether the application has shut down cleanly after a position, so that no earlier call was cut short.
+     */
     boolean hasEndedWellAfter(long position) {
         return endedWell > position;
     }
 
-    /** Gives the name and the key of each object that is declared. */
+    /** Passes on the name and key of each declared object. */
     public void names(BiConsumer<String, @Nullable String> to) {
         numbers.keySet().forEach(each -> to.accept(each.name(), each.key()));
     }
 
-    /** All objects. */
+    /** Returns all indexed objects. */
     public Iterable<LoggedObject> all() {
         return objects.values();
     }
 
-    /** How many calls there are. */
+    /** Returns the number of calls in the journal. */
     public long entries() {
         long entries = 0;
         for (LoggedObject each : objects.values()) {

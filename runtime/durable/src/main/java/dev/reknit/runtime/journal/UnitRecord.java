@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What stands in a record of {@link RecordType#UNIT}: what became of an atomic unit. The checkpoints of its objects stand before, and count only if such a
- * record says so.
+ * A record of {@link RecordType#UNIT}: the outcome of an atomic unit. The checkpoints of its objects precede it, and
+ * count only if such a record commits them.
  *
- * @param id what tells it from others; 0 if one store has all of it
- * @param millis when, in ms since 1970-01-01T00:00Z
- * @param method that was called
- * @param stores if it was decided here, the others that take part; otherwise the one that decides
+ * @param id identifies the unit; 0 if it has only one store
+ * @param millis the time, in ms since 1970-01-01T00:00Z
+ * @param method the atomic method
+ * @param stores the other participants if it was decided here; otherwise the decider
  * @param parts the checkpoints of its objects in this store
  * @param removed the numbers of those among them that it removes
  * @hidden Internal; not part of the API.
@@ -25,18 +25,18 @@ public record UnitRecord(
         this(kind, id, millis, method, stores, parts, List.of());
     }
 
-    /** What became of it. In the order of their numbers, from 1. */
+    /** The outcome. The stored number is the ordinal plus 1. */
     public enum Kind {
-        /** It is kept, as this record decides. */
+        /** Committed by this record. */
         DECIDED,
-        /** It can be kept, if the store that decides says so. */
+        /** Prepared; the decider has the outcome. */
         PREPARED,
-        /** That has said so. */
+        /** Committed by the decider. */
         FINISHED,
-        /** It is not kept. */
+        /** Rolled back. */
         DROPPED;
 
-        /** Whether its checkpoints count. */
+        /** Returns whether the unit has committed. */
         public boolean isKept() {
             return this == DECIDED || this == FINISHED;
         }
@@ -50,17 +50,17 @@ public record UnitRecord(
      */
     public record Part(long object, long position) {}
 
-    /** The same unit, of which something else is known now. */
+    /** Returns the record of the same unit with another outcome. */
     public UnitRecord as(Kind now) {
         return new UnitRecord(now, id, millis, method, stores, parts, removed);
     }
 
-    /** The decision alone, for those who may ask for it. */
+    /** Returns only the decision, for the participants that may ask for it. */
     public UnitRecord withoutParts() {
         return new UnitRecord(kind, id, millis, method, stores, List.of());
     }
 
-    /** Writes it. */
+    /** Writes the data of the record. */
     public void write(ByteBuffer to) {
         to.put((byte) (kind.ordinal() + 1));
         to.putLong(id.getMostSignificantBits());
@@ -77,7 +77,7 @@ public record UnitRecord(
         removed.forEach(to::putLong);
     }
 
-    /** Reads one. */
+    /** Reads the data of a record. */
     public static UnitRecord read(ByteBuffer from) {
         Kind kind = Kind.values()[from.get() - 1];
         UUID id = new UUID(from.getLong(), from.getLong());
