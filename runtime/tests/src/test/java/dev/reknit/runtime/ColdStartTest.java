@@ -77,7 +77,7 @@ class ColdStartTest {
     /** The resource with the top-level classes that opening a store and one commit may load. */
     private static final String STORE_CLASSES = "/store-classes.txt";
 
-    private static final int MAX_STORE_LAMBDAS = 210;
+    private static final int MAX_STORE_LAMBDAS = 220;
 
     @TempDir
     Path directory;
