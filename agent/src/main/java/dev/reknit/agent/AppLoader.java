@@ -5,7 +5,6 @@ import dev.reknit.runtime.Gate;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.rules.RuleBook;
-import dev.reknit.weaver.track.Survey;
 import dev.reknit.weaver.track.TrackingDecisions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,7 +30,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     private final TrackingDecisions ownership;
     private volatile @Nullable Boolean seesRuntime;
     private volatile @Nullable Weaver weaver;
-    private volatile boolean scanned;
+    private final ClassScan scan = new ClassScan(this);
 
     /** Several steps of weaving a class read its superclass in a row, and each read searches all modules of the JDK. */
     private volatile @Nullable ClassFile lastRead;
@@ -63,18 +62,8 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return made;
     }
 
-    /**
-     * Scans the folders if a class is this loader's first from them. Threads that arrive meanwhile scan too, because
-     * waiting while they hold the loader's lock could deadlock.
-     */
-    void scanBefore(String name, FolderScan folders) throws IOException {
-        if (!scanned && covers(name) && folders.contains(name)) {
-            Survey survey = weaver().survey(index);
-            if (survey != null) {
-                folders.run(survey);
-            }
-            scanned = true;
-        }
+    ClassScan scan() {
+        return scan;
     }
 
     @Override

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param rules rule files, which precede those that the agent finds by itself
  * @param tracking whether classes record the changes of checkpointed calls in the undo log
  * @param report the file for the weave report, which is written at exit; null for none
- * @param scan class folders that are searched for state classes before the first of their classes loads
+ * @param scan the class folders to search for state classes; empty for the default of {@link ClassScan}
  * @param mistakes one message for each invalid option
  */
 record Options(

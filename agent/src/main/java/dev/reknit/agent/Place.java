@@ -7,7 +7,12 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -18,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * long. A jar stays open while this object is reachable, as it does in the loader. Thread-safe.
  */
 final class Place {
+    private static final String SUFFIX = ".class";
     private static final Place NOWHERE = new Place(null, null);
 
     private final @Nullable Path folder;
@@ -34,12 +40,64 @@ final class Place {
             return NOWHERE;
         }
         try {
-            File file = new File(new URI(location.toString()));
+            return at(new File(new URI(location.toString())));
+        } catch (URISyntaxException | RuntimeException elsewhere) {
+            return NOWHERE;
+        }
+    }
+
+    static Place at(File file) {
+        try {
             return file.isDirectory()
                     ? new Place(file.toPath(), null)
                     : new Place(null, new JarFile(file, false, ZipFile.OPEN_READ, Runtime.version()));
-        } catch (IOException | URISyntaxException | RuntimeException elsewhere) {
+        } catch (IOException | RuntimeException unreadable) {
             return NOWHERE;
+        }
+    }
+
+    /**
+     * Returns the internal names of all classes of a folder, or of a jar's classes in one package and below it.
+     *
+     * @param inJar ends with a slash; empty for the unnamed package alone
+     */
+    List<String> classes(String inJar) {
+        List<String> names = new ArrayList<>();
+        if (folder != null) {
+            addClasses(folder.toFile(), "", names);
+        } else if (jar != null) {
+            for (Enumeration<JarEntry> all = jar.entries(); all.hasMoreElements(); ) {
+                String path = all.nextElement().getName();
+                if (path.endsWith(SUFFIX) && (inJar.isEmpty() ? path.indexOf('/') < 0 : path.startsWith(inJar))) {
+                    names.add(path.substring(0, path.length() - SUFFIX.length()));
+                }
+            }
+        }
+        return names;
+    }
+
+    /** Skips what cannot be a package, such as {@code .git}, and symbolic links, which may form a loop. */
+    private static void addClasses(File folder, String prefix, List<String> names) {
+        String[] files = folder.list();
+        for (String each : files == null ? new String[0] : files) {
+            File file = new File(folder, each);
+            if (each.endsWith(SUFFIX)) {
+                names.add(prefix.concat(each.substring(0, each.length() - SUFFIX.length())));
+            } else if (each.indexOf('.') < 0
+                    && each.indexOf('-') < 0
+                    && Files.isDirectory(file.toPath(), LinkOption.NOFOLLOW_LINKS)) {
+                addClasses(file, prefix.concat(each).concat("/"), names);
+            }
+        }
+    }
+
+    void close() {
+        try {
+            if (jar != null) {
+                jar.close();
+            }
+        } catch (IOException onlyRead) {
+            // Nothing was written.
         }
     }
 
@@ -47,10 +105,10 @@ final class Place {
     byte @Nullable [] read(String name) {
         try {
             if (folder != null) {
-                Path file = folder.resolve(name.concat(".class"));
+                Path file = folder.resolve(name.concat(SUFFIX));
                 return Files.isRegularFile(file) ? Files.readAllBytes(file) : null;
             }
-            ZipEntry entry = jar == null ? null : jar.getJarEntry(name.concat(".class"));
+            ZipEntry entry = jar == null ? null : jar.getJarEntry(name.concat(SUFFIX));
             if (entry == null || jar == null) {
                 return null;
             }

@@ -76,10 +76,10 @@ final class WeavingTransformer implements ClassFileTransformer {
             }
             byte[] woven = null;
             AppLoader from = known.of(loader);
-            if (!options.scan().isEmpty()) {
-                from.scanBefore(name, new FolderScan(options));
-            }
             RawClassFile raw = new RawClassFile(classFile);
+            if (loaded == null && from.covers(name)) {
+                from.scan().before(name, raw, loader, domain, options);
+            }
             if (options.covers(name) && concerns(from, name, raw, known.parents(loader, domain), domain)) {
                 woven = weave(module, loader, name, loaded != null, classFile);
             }

@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.acme.Diary;
 import com.acme.EarlyAgent;
 import com.acme.Shelf;
+import com.acme.Shopper;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Objects that outlive the process, in processes. */
 class DurableIT {
@@ -77,5 +83,30 @@ class DurableIT {
                     .ok();
             assertThat(result.out()).isEqualTo(expected);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void partThatLoadsBeforeItsOwner_isSaved(boolean inJars) throws Exception {
+        List<Path> classPath = new ArrayList<>(List.of(Jars.annotations(folder)));
+        for (String each : List.of("Shopper", "Item", "Shelf", "LaterItem")) {
+            Path place = folder.resolve(inJars ? each + ".jar" : each);
+            if (inJars) {
+                Jars.pack(place, Class.forName("com.acme." + each));
+            } else {
+                Path file = Path.of("com", "acme", each + ".class");
+                Files.createDirectories(place.resolve(file).getParent());
+                Files.copy(Jars.of(Shelf.class).resolve(file), place.resolve(file));
+            }
+            classPath.add(place);
+        }
+        Program shopper = Program.java()
+                .agent()
+                .classPath(classPath.toArray(Path[]::new))
+                .option("-Dreknit.store.default.folder=" + folder.resolve("store"))
+                .main(Shopper.class);
+
+        assertThat(shopper.run().ok().out()).isEqualTo("[early0]\n");
+        assertThat(shopper.run().ok().out()).isEqualTo("[early0, early0]\n");
     }
 }

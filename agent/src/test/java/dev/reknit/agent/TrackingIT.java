@@ -35,8 +35,18 @@ class TrackingIT {
     }
 
     @Test
-    void ownedClassLoadedBeforeItsOwner_isCopied() throws Exception {
+    void ownedClassLoadedBeforeItsOwner_logs() throws Exception {
         assertThat(ledger().argument("early").run().ok().out())
+                .isEqualTo("1\nfailed at 12 {all=12}\n5 {all=5} Book logs Posting logs Ledger is copied\n");
+    }
+
+    @Test
+    void ownedClassLoadedBeforeItsOwnerAndNotScanned_isCopied() throws Exception {
+        assertThat(ledger("scan=" + Files.createDirectory(folder.resolve("other")))
+                        .argument("early")
+                        .run()
+                        .ok()
+                        .out())
                 .isEqualTo("1\nfailed at 12 {all=12}\n5 {all=5} Book logs Posting is copied Ledger is copied\n");
     }
 

@@ -1,0 +1,158 @@
+package dev.reknit.agent;
+
+import dev.reknit.weaver.model.Marks;
+import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.track.Survey;
+import java.io.File;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.security.CodeSource;
+import java.security.ProtectionDomain;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the application's classes before one class loader defines them, so that a class of checkpointed state is woven
+ * even if it loads before its owner.
+ *
+ * <p>The application's classes are those in folders, and those in jars that share their package with the main class:
+ * all of {@code com.acme} for {@code com.acme.shop.Main}. Libraries are not read. The option {@code scan} replaces this
+ * choice. Thread-safe: threads that arrive during a scan repeat it, because waiting while they hold the loader's lock
+ * could deadlock.
+ */
+final class ClassScan {
+    private static final String SUFFIX = ".class";
+    private static final List<String> STATE_OWNERS =
+            List.of("Ldev/reknit/Checkpointed;", "Ldev/reknit/Atomic;", "Ldev/reknit/Workflow;", "Ldev/reknit/Step;");
+
+    private final AppLoader loader;
+    /** The folders and jars that were read. */
+    private final Set<File> scanned = ConcurrentHashMap.newKeySet();
+    /** The locations from which classes were defined, as URLs. */
+    private final Set<String> seen = ConcurrentHashMap.newKeySet();
+
+    /** The prefix of the internal names of the application's classes; null until the main class has loaded. */
+    private volatile @Nullable String applicationPackage;
+
+    /** Whether a scan has found a class that owns state, whose subclasses later scans have to find. */
+    private volatile boolean foundOwner;
+
+    ClassScan(AppLoader loader) {
+        this.loader = loader;
+    }
+
+    /** Scans whatever has to be known before a class is woven. */
+    void before(String name, RawClassFile raw, ClassLoader from, @Nullable ProtectionDomain domain, Options options) {
+        if (!options.scan().isEmpty()) {
+            scanConfigured(name, options);
+            return;
+        }
+        if (applicationPackage == null && from == ClassLoader.getSystemClassLoader() && raw.mayHaveMain()) {
+            String root = applicationPackageOf(name);
+            scan(classPath(), root, options);
+            applicationPackage = root;
+        }
+        CodeSource source = domain == null ? null : domain.getCodeSource();
+        URL location = source == null ? null : source.getLocation();
+        String root = applicationPackage;
+        if (location != null
+                && location.getProtocol().equals("file")
+                && (location.getPath().endsWith("/") || (root != null && isIn(root, name)))
+                && !seen.contains(location.getPath())) {
+            try {
+                scan(List.of(new File(location.toURI())), root, options);
+            } catch (URISyntaxException | IllegalArgumentException notAFile) {
+                // Its classes are woven in the order in which they load.
+            }
+            seen.add(location.getPath());
+        }
+    }
+
+    private void scanConfigured(String name, Options options) {
+        if (!scanned.isEmpty()) {
+            return;
+        }
+        List<File> folders = new ArrayList<>();
+        boolean hasClass = false;
+        for (var each : options.scan()) {
+            folders.add(each.toFile());
+            hasClass |= new File(each.toFile(), name.concat(SUFFIX)).isFile();
+        }
+        if (hasClass) {
+            foundOwner = true; // Rules may make a class checkpointed.
+            scan(folders, null, options);
+        }
+    }
+
+    /** Returns the parent of the main class's package, but at least two levels, with a slash at the end. */
+    static String applicationPackageOf(String mainClass) {
+        String own = mainClass.substring(0, mainClass.lastIndexOf('/') + 1);
+        String parent = own.substring(0, own.lastIndexOf('/', own.length() - 2) + 1);
+        return parent.indexOf('/') == parent.lastIndexOf('/') ? own : parent;
+    }
+
+    private static boolean isIn(String root, String name) {
+        return root.isEmpty() ? name.indexOf('/') < 0 : name.startsWith(root);
+    }
+
+    private static List<File> classPath() {
+        List<File> entries = new ArrayList<>();
+        for (String each : System.getProperty("java.class.path", "").split(File.pathSeparator, -1)) {
+            // An empty entry is the working directory, which may be large. It is scanned if a class comes from it.
+            if (!each.isEmpty() && !each.equals(".")) {
+                entries.add(new File(each).getAbsoluteFile());
+            }
+        }
+        return entries;
+    }
+
+    /** Surveys the classes of some locations, unless none of them owns state. */
+    private void scan(List<File> locations, @Nullable String root, Options options) {
+        List<Place> places = new ArrayList<>();
+        List<List<String>> names = new ArrayList<>();
+        for (File each : locations) {
+            if (!scanned.contains(each) && (root != null || each.isDirectory())) {
+                Place place = Place.at(each);
+                List<String> covered = new ArrayList<>();
+                for (String name : place.classes(root == null ? "" : root)) {
+                    if (options.covers(name) && !WeavingTransformer.isReknit(name)) {
+                        covered.add(name);
+                    }
+                }
+                places.add(place);
+                names.add(covered);
+                foundOwner = foundOwner || hasOwner(place, covered);
+            }
+        }
+        Survey survey = foundOwner && !places.isEmpty() ? loader.weaver().survey(loader.index()) : null;
+        if (survey != null) {
+            for (int i = 0; i < places.size(); i++) {
+                for (String name : names.get(i)) {
+                    byte[] classFile = places.get(i).read(name);
+                    if (classFile != null) { // A compiler may have removed it.
+                        survey.add(classFile);
+                    }
+                }
+            }
+            survey.finish();
+        }
+        for (Place each : places) {
+            each.close();
+        }
+        scanned.addAll(locations);
+    }
+
+    private static boolean hasOwner(Place place, List<String> names) {
+        for (String each : names) {
+            byte[] classFile = place.read(each);
+            RawClassFile raw = classFile == null ? null : new RawClassFile(classFile);
+            if (raw != null && raw.hasTextBeginning(STATE_OWNERS) && !raw.hasTextBeginning(Marks.WOVEN)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
