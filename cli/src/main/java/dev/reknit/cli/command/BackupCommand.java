@@ -181,7 +181,7 @@ public final class BackupCommand implements Callable<Integer> {
         } catch (StoreException e) {
             problems.add("" + e.getMessage());
         }
-        tell(backup, deleted, System.nanoTime() - begun);
+        report(backup, deleted, System.nanoTime() - begun);
     }
 
     private static Backup backUpStore(BackupRepository backups, StorePlace place, BackupOptions options)
@@ -226,7 +226,7 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private void tell(Backup backup, int deleted, long nanos) {
+    private void report(Backup backup, int deleted, long nanos) {
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
             Map<String, Object> map = RepositoryArguments.asMap(backup);

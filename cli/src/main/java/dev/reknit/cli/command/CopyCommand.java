@@ -71,7 +71,7 @@ public final class CopyCommand implements Callable<Integer> {
                 Files.deleteIfExists(folder);
             }
         }
-        tell(found.verification());
+        report(found.verification());
         if (found.unknown() == null) {
             return 0;
         }
@@ -126,7 +126,7 @@ public final class CopyCommand implements Callable<Integer> {
         return new CannotException("There is something in " + place + ". Name a new or empty folder.");
     }
 
-    private void tell(Verification found) {
+    private void report(Verification found) {
         PrintWriter out = spec.commandLine().getOut();
         List<Long> checkpoints =
                 found.snapshots().stream().map(each -> each.number()).toList();

@@ -93,7 +93,7 @@ public final class DiffCommand implements Callable<Integer> {
                     ? ObjectState.of(store, holding, from == null ? before(holding, later) : holding.checkpoint(from))
                     : ObjectState.at(store, holdings, holding, fromAt);
             compare(StatePaths.of(earlier.state(), depth), StatePaths.of(later.state(), depth));
-            tell(holding, earlier, later);
+            report(holding, earlier, later);
         }
         return added.isEmpty() && removed.isEmpty() && changed.isEmpty() ? 0 : ExitCode.FOUND;
     }
@@ -141,7 +141,7 @@ public final class DiffCommand implements Callable<Integer> {
         return differences == 1 ? ", differs in 1 place" : ", differs in " + differences + " places";
     }
 
-    private void tell(StoredObject holding, ObjectState earlier, ObjectState later) {
+    private void report(StoredObject holding, ObjectState earlier, ObjectState later) {
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
             Map<String, @Nullable Object> map = new LinkedHashMap<>();

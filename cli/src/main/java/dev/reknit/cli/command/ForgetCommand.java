@@ -46,7 +46,7 @@ public final class ForgetCommand extends RepositoryCommand {
         if (json) {
             reportAsJson(done);
         } else {
-            tell(done, before);
+            report(done, before);
         }
         return done.damage().isEmpty() ? 0 : ExitCode.FOUND;
     }
@@ -66,7 +66,7 @@ public final class ForgetCommand extends RepositoryCommand {
         out().println(Json.of(map));
     }
 
-    private void tell(Deletion done, Map<Long, Backup> before) {
+    private void report(Deletion done, Map<Long, Backup> before) {
         PrintWriter out = out();
         for (long each : done.numbers()) {
             out.println((dryRun ? "would delete" : "deleted") + " backup " + each + described(before.get(each)));

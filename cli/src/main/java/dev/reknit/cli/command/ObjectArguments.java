@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 
 /** The arguments that select objects of a store. */
 final class ObjectArguments extends StoreArguments {
-    private static final int MOST_NAMED = 10;
+    private static final int MAX_NAMED = 10;
 
     @Parameters(
             index = "1",
@@ -47,7 +47,7 @@ final class ObjectArguments extends StoreArguments {
                         ? "There is no such object. There are: "
                         : "Which object? There are: ")
                 + (fitting.isEmpty() ? objects.keySet() : fitting)
-                        .stream().limit(MOST_NAMED).map(Identity::toString).collect(Collectors.joining(", "))
+                        .stream().limit(MAX_NAMED).map(Identity::toString).collect(Collectors.joining(", "))
                 + ". All of them: reknit list " + Texts.argument(all.text()));
     }
 
@@ -83,7 +83,7 @@ final class ObjectArguments extends StoreArguments {
 
         @Override
         public void accept(StoredObject object) {
-            if (count++ < MOST_NAMED) {
+            if (count++ < MAX_NAMED) {
                 first.add(object);
             }
         }
@@ -123,9 +123,9 @@ final class ObjectArguments extends StoreArguments {
         if (objects.count == 0) {
             return "The store has no object at all.";
         }
-        String more = objects.count <= MOST_NAMED
+        String more = objects.count <= MAX_NAMED
                 ? "."
-                : ", and " + (objects.count - MOST_NAMED) + " more: reknit list " + Texts.argument(place().toString());
+                : ", and " + (objects.count - MAX_NAMED) + " more: reknit list " + Texts.argument(place().toString());
         return (objects.count == 1 ? "There is only " : "There are: ")
                 + objects.first.stream().map(StoredObject::toString).collect(Collectors.joining(", "))
                 + more;

@@ -91,7 +91,7 @@ public final class StandbyCommand implements Callable<Integer> {
     private void update(Standby standby) throws IOException {
         if (arguments.to != null) {
             try (Folder folder = SiteArguments.open(arguments.to)) {
-                tell(standby.update(folder));
+                report(standby.update(folder));
             }
         }
         if (arguments.backups != null) {
@@ -104,7 +104,7 @@ public final class StandbyCommand implements Callable<Integer> {
         }
     }
 
-    private void tell(Standby.Shipment shipment) {
+    private void report(Standby.Shipment shipment) {
         if (shipment.position() != lastReported) {
             lastReported = shipment.position();
             PrintWriter out = spec.commandLine().getOut();

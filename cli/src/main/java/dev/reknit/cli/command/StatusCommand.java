@@ -116,7 +116,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private static void print(String name, StoreMXBean store, PrintWriter out) {
-        out.println("Store " + name + " in " + store.getWhere() + (store.isEnded() ? " HAS ENDED" : "")
+        out.println("Store " + name + " in " + store.getWhere() + (store.isEnded() ? " HAS FAILED" : "")
                 + ": durable up to position " + store.getSafePosition() + ", longest pause "
                 + store.getLongestPauseNanos() / 1_000 + " µs");
         Table table = new Table("OBJECT", "STATE", ">UNSAVED", ">CHECKPOINTS", ">FAILED", "LAST");

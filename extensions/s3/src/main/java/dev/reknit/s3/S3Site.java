@@ -242,10 +242,10 @@ final class S3Site implements Site {
     }
 
     private IOException failed(SdkException failure) {
-        String cure = status(failure) == FORBIDDEN
+        String remedy = status(failure) == FORBIDDEN
                 ? "; give credentials that may list, get, put and delete in " + bucket
                 : "";
-        return new IOException(failure.getMessage() + cure, failure);
+        return new IOException(failure.getMessage() + remedy, failure);
     }
 
     @Override

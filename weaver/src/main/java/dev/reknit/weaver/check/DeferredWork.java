@@ -64,13 +64,13 @@ public final class DeferredWork {
         if (result.getSort() != Type.OBJECT || method.isAsynchronous()) {
             return;
         }
-        String cure = cure(result.getInternalName(), at.types());
-        if (!cure.isEmpty() && !isGuarded(method, at.index())) {
+        String remedy = remedy(result.getInternalName(), at.types());
+        if (!remedy.isEmpty() && !isGuarded(method, at.index())) {
             problems.warning(
                     WeaveCode.METHOD_DEFERS_WORK,
                     at,
                     "guards only the call itself: it returns " + result.getClassName() + ", which does its work later; "
-                            + cure);
+                            + remedy);
         }
     }
 
@@ -84,24 +84,24 @@ public final class DeferredWork {
         }
         for (MethodModel each : type.methods()) {
             Type result = each.result();
-            String cure = each.isStatic()
+            String remedy = each.isStatic()
                             || !each.has(Opcodes.ACC_PUBLIC)
                             || result.getSort() != Type.OBJECT
                             || each.isAsynchronous()
                     ? ""
-                    : cure(result.getInternalName(), at.types());
+                    : remedy(result.getInternalName(), at.types());
             if (each.isSuspend() && !each.isStatic() && !isGuarded(each, at.index())) {
                 problems.warning(
                         WeaveCode.METHOD_DEFERS_WORK,
                         at,
                         "does not fail over once " + each.name()
                                 + " has suspended; add the dependency dev.reknit:reknit-kotlin");
-            } else if (!cure.isEmpty() && !isGuarded(each, at.index())) {
+            } else if (!remedy.isEmpty() && !isGuarded(each, at.index())) {
                 problems.warning(
                         WeaveCode.METHOD_DEFERS_WORK,
                         at,
                         "does not fail over once " + each.display() + " has returned its " + result.getClassName()
-                                + "; " + cure);
+                                + "; " + remedy);
             }
         }
         for (String each : type.interfaces()) {
@@ -110,7 +110,7 @@ public final class DeferredWork {
     }
 
     /** Returns the fix to suggest for a deferred type; empty if the type is not deferred. */
-    private static String cure(String name, Types types) {
+    private static String remedy(String name, Types types) {
         if (name.startsWith("reactor/core/")) {
             return "add the dependency dev.reknit:reknit-reactor, and declare the result as a Mono or Flux";
         }

@@ -56,9 +56,9 @@ public final class Drivers {
         String found = names.isEmpty() ? "there is none" : "there are " + String.join(", ", names);
         String wanted =
                 name.isEmpty() ? "no driver on the class path is for " + Places.of(url) : "there is no such driver";
-        String cure = url.startsWith("jdbc:postgresql:")
+        String remedy = url.startsWith("jdbc:postgresql:")
                 ? "; add org.postgresql:postgresql to the dependencies"
                 : "; add the driver of the database to the dependencies";
-        return wanted + ", " + found + cure;
+        return wanted + ", " + found + remedy;
     }
 }

@@ -22,7 +22,7 @@ final class BackupFolder extends ReadFolder {
             Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
     private final Map<String, Entry> files;
-    private final PieceReader reader;
+    private final ChunkReader reader;
     private final String place;
 
     /** Null to read every chunk from the repository. */
@@ -31,11 +31,11 @@ final class BackupFolder extends ReadFolder {
     private long lastKnownPack;
 
     /** The most recently read chunks. A view of a store reopens a pack of objects for each of its blocks. */
-    private final Map<PieceId, byte[]> cached = new LinkedHashMap<>(16, 0.75F, true);
+    private final Map<ChunkId, byte[]> cached = new LinkedHashMap<>(16, 0.75F, true);
 
     private long cachedBytes;
 
-    BackupFolder(Map<String, Entry> files, PieceReader reader, String place) {
+    BackupFolder(Map<String, Entry> files, ChunkReader reader, String place) {
         this.files = new TreeMap<>(files);
         this.reader = reader;
         this.place = place;
@@ -78,7 +78,7 @@ final class BackupFolder extends ReadFolder {
         return place;
     }
 
-    private byte[] chunk(PieceId id, String file, long offset) throws IOException {
+    private byte[] chunk(ChunkId id, String file, long offset) throws IOException {
         byte[] chunk = cached.get(id);
         if (chunk == null) {
             chunk = fromOriginal(id, file, offset);
@@ -94,8 +94,8 @@ final class BackupFolder extends ReadFolder {
         return chunk;
     }
 
-    private byte @Nullable [] fromOriginal(PieceId id, String name, long offset) {
-        PieceIndex.Place stored = reader.checkIsThere(id);
+    private byte @Nullable [] fromOriginal(ChunkId id, String name, long offset) {
+        ChunkIndex.Place stored = reader.checkIsThere(id);
         if (original == null || stored.pack() > lastKnownPack) {
             return null;
         }
@@ -105,14 +105,14 @@ final class BackupFolder extends ReadFolder {
         } catch (IOException prunedOrUnreadable) {
             return null;
         }
-        return PieceId.of(bytes.clear()).equals(id) ? bytes.array() : null;
+        return ChunkId.of(bytes.clear()).equals(id) ? bytes.array() : null;
     }
 
     /** The chunks of a file in their order, then zeros up to its size. */
     private final class PieceFile extends ReadFile {
         private final String name;
         private final long size;
-        private final List<PieceId> pieces;
+        private final List<ChunkId> pieces;
 
         /** The end offset of each chunk. */
         private final long[] ends;

@@ -256,7 +256,7 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     private BackupRun.Source source(Catalog catalog, String path, @Nullable Folder store) throws IOException {
-        try (PieceReader reader = storage.reader()) {
+        try (ChunkReader reader = storage.reader()) {
             Sources.Match match = new Sources(catalog, reader, label).of(path, store);
             return new BackupRun.Source(match.name(), match.id(), store != null, holdsSavepoints);
         }
@@ -306,7 +306,7 @@ public final class BackupRepository implements AutoCloseable {
         return attempt("list backup " + backup.number(), () -> {
             Manifest manifest = storage.catalog().get(backup.number());
             List<Item> items = new ArrayList<>();
-            try (PieceReader reader = storage.reader(manifest.key())) {
+            try (ChunkReader reader = storage.reader(manifest.key())) {
                 for (Entry each : manifest.entries(reader)) {
                     if (FileNames.isWithin(each.path(), wanted)) {
                         items.add(item(each, manifest));
@@ -392,7 +392,7 @@ public final class BackupRepository implements AutoCloseable {
     public void preview(Backup backup, String path, Path to, boolean replace, BiConsumer<String, String> changes) {
         Selection selection = select(backup, path, to, backup.isStore() && path.isEmpty());
         attempt("restore backup " + backup.number() + " to " + to, () -> {
-            try (PieceReader reader = storage.reader(selection.manifest().key())) {
+            try (ChunkReader reader = storage.reader(selection.manifest().key())) {
                 new FolderRestore(selection, reader, existing(replace), progress -> {}).checkIsFree();
                 selection.preview(reader, changes);
                 return true;
@@ -438,7 +438,7 @@ public final class BackupRepository implements AutoCloseable {
     private BackupProgress restore(
             Selection selection, FolderRestore.Existing existing, Consumer<BackupProgress> progress) {
         return attempt("restore backup " + selection.manifest().number() + " to " + selection.target(), () -> {
-            try (PieceReader reader = storage.reader(selection.manifest().key())) {
+            try (ChunkReader reader = storage.reader(selection.manifest().key())) {
                 return new FolderRestore(selection, reader, existing, progress).run();
             }
         });
@@ -504,7 +504,7 @@ public final class BackupRepository implements AutoCloseable {
     public @Nullable StoreState findStore(String source, Predicate<Backup> isBefore, Predicate<Backup> isBehind) {
         Optional<StoreState> state = attempt("look for the store of " + source, () -> {
             List<Manifest.StorePart> all = storage.catalog().stores(source);
-            PieceReader reader = storage.reader();
+            ChunkReader reader = storage.reader();
             return Optional.ofNullable(new StoreHistory(all, reader).find(isBefore, isBehind))
                     .map(each -> new StoreState(
                             each.base(),
@@ -616,7 +616,7 @@ public final class BackupRepository implements AutoCloseable {
             List<String> damage = new ArrayList<>();
             Map<String, BackupVerification> byKey = verify(storage.catalog(), damage, progress -> {});
             Set<Long> packs = new TreeSet<>(storage.index().damage().keySet());
-            Set<PieceId> intact = new HashSet<>();
+            Set<ChunkId> intact = new HashSet<>();
             byKey.values().forEach(each -> {
                 packs.addAll(each.packs());
                 intact.addAll(each.whole());
@@ -644,7 +644,7 @@ public final class BackupRepository implements AutoCloseable {
      */
     public Map<String, Long> repairStoreFiles(Folder store, String source, Collection<String> missing, boolean apply) {
         return attempt("repair the store in " + store, () -> {
-            try (PieceReader reader = storage.reader()) {
+            try (ChunkReader reader = storage.reader()) {
                 Map<Long, Folder> newestFirst = new TreeMap<>(Comparator.reverseOrder());
                 for (Manifest.StorePart each : storage.catalog().stores(source)) {
                     newestFirst.put(
@@ -698,7 +698,7 @@ public final class BackupRepository implements AutoCloseable {
         for (var each : catalog.all().stream()
                 .collect(Collectors.groupingBy(Manifest::key))
                 .entrySet()) {
-            try (PieceReader reader = storage.reader(each.getKey())) {
+            try (ChunkReader reader = storage.reader(each.getKey())) {
                 BackupVerification verification = new BackupVerification(reader, damage);
                 verification.run(each.getValue(), progress);
                 byKey.put(each.getKey(), verification);
@@ -717,7 +717,7 @@ public final class BackupRepository implements AutoCloseable {
             Catalog catalog = storage.catalog();
             SortedMap<Long, String> broken = new TreeMap<>(catalog.damaged());
             for (Manifest each : catalog.all()) {
-                try (PieceReader reader = storage.reader(each.key())) {
+                try (ChunkReader reader = storage.reader(each.key())) {
                     each.pieces(reader).forEach(reader::checkIsThere);
                 } catch (StoreException e) {
                     broken.put(each.number(), "" + e.getMessage());

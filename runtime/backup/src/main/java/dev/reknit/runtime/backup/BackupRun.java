@@ -85,7 +85,7 @@ final class BackupRun {
     }
 
     Backup run(BackupRepository.Work work) throws IOException {
-        try (PieceReader reader = storage.reader();
+        try (ChunkReader reader = storage.reader();
                 packs) {
             reader.onRead(writer::verified);
             BackupVerification verification = new BackupVerification(reader, new ArrayList<>());
@@ -106,7 +106,7 @@ final class BackupRun {
     }
 
     /** Damaged chunks leave the index here, so this backup stores them again. */
-    private void reportDamage(PieceReader reader, BackupVerification verification) throws IOException {
+    private void reportDamage(ChunkReader reader, BackupVerification verification) throws IOException {
         catalog.damaged()
                 .forEach((lost, text) -> writer.problem(
                         text + ". No space is freed until you delete backup " + lost + " with reknit forget."));
@@ -118,14 +118,14 @@ final class BackupRun {
         }
     }
 
-    private List<PieceId> sample(Set<PieceId> pieces, PieceReader reader) {
+    private List<ChunkId> sample(Set<ChunkId> pieces, ChunkReader reader) {
         long total = pieces.stream().mapToLong(reader::length).sum();
         long sliceBytes = reader.isRemote() ? REMOTE_SCRUB_BYTES : SCRUB_BYTES;
         long slices = kind == BackupKind.FULL ? 1 : total / sliceBytes + 1;
         long slice = new SplittableRandom(number).nextLong(slices);
-        List<PieceId> sample = new ArrayList<>();
+        List<ChunkId> sample = new ArrayList<>();
         long at = 0;
-        for (PieceId each : pieces) {
+        for (ChunkId each : pieces) {
             if (slices == 1 || at / sliceBytes == slice || reader.length(each) == 0) {
                 sample.add(each);
             }
@@ -183,7 +183,7 @@ final class BackupRun {
                 packs.stored(),
                 writer.excluded(),
                 writer.missed());
-        PieceIndex index = storage.index();
+        ChunkIndex index = storage.index();
         return new Manifest(
                 backup,
                 writer.origin(repository, source.id, host, index.lastPack()),

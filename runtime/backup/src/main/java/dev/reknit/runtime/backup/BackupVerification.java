@@ -13,17 +13,17 @@ import java.util.function.Consumer;
 
 /** Reads each chunk of the backups once, and reports which files of which backups are damaged. */
 final class BackupVerification {
-    private final PieceIndex index;
-    private final PieceReader reader;
+    private final ChunkIndex index;
+    private final ChunkReader reader;
     private final List<String> damage;
 
     /** For each chunk that was read, whether it is intact. */
-    private final Map<PieceId, Boolean> whole = new HashMap<>();
+    private final Map<ChunkId, Boolean> whole = new HashMap<>();
 
     private final Set<Long> packs = new TreeSet<>();
     private long bytes;
 
-    BackupVerification(PieceReader reader, List<String> damage) {
+    BackupVerification(ChunkReader reader, List<String> damage) {
         this.index = reader.index();
         this.reader = reader;
         this.damage = damage;
@@ -31,7 +31,7 @@ final class BackupVerification {
 
     void run(List<Manifest> all, Consumer<BackupProgress> progress) throws IOException {
         long expected = index.all().values().stream()
-                .mapToLong(PieceIndex.Place::length)
+                .mapToLong(ChunkIndex.Place::length)
                 .sum();
         long files = 0;
         for (Manifest each : all) {
@@ -52,9 +52,9 @@ final class BackupVerification {
         }
     }
 
-    boolean areWhole(Collection<PieceId> pieces) throws IOException {
+    boolean areWhole(Collection<ChunkId> pieces) throws IOException {
         boolean all = true;
-        for (PieceId each : pieces) {
+        for (ChunkId each : pieces) {
             Boolean known = whole.get(each);
             if (known == null) {
                 bytes += reader.length(each);
@@ -66,11 +66,11 @@ final class BackupVerification {
         return all;
     }
 
-    private boolean isWhole(PieceId piece) throws IOException {
+    private boolean isWhole(ChunkId piece) throws IOException {
         try {
             return reader.read(piece) != null;
         } catch (StoreException damaged) {
-            PieceIndex.Place place = index.place(piece);
+            ChunkIndex.Place place = index.place(piece);
             if (place != null) {
                 packs.add(place.pack());
             }
@@ -85,8 +85,8 @@ final class BackupVerification {
     }
 
     /** Returns the intact chunks that the backups need. */
-    Set<PieceId> whole() {
-        Set<PieceId> pieces = new HashSet<>();
+    Set<ChunkId> whole() {
+        Set<ChunkId> pieces = new HashSet<>();
         whole.forEach((piece, isWhole) -> {
             if (isWhole) {
                 pieces.add(piece);

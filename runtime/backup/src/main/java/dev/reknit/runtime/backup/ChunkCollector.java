@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * been copied to another. A crash may leave duplicates, of which one copy is then unused.
  */
 final class ChunkCollector {
-    private final PieceIndex index;
+    private final ChunkIndex index;
     private final Folder folder;
     private final @Nullable KeyProvider keys;
     private final int packBytes;
 
-    ChunkCollector(PieceIndex index, Folder folder, @Nullable KeyProvider keys, int packBytes) {
+    ChunkCollector(ChunkIndex index, Folder folder, @Nullable KeyProvider keys, int packBytes) {
         this.index = index;
         this.folder = folder;
         this.keys = keys;
@@ -40,7 +40,7 @@ final class ChunkCollector {
      * @param unused the unused fraction, from 0 to 1, at which a pack is rewritten
      * @return the number of bytes freed
      */
-    long run(Set<PieceId> needed, double unused) throws IOException {
+    long run(Set<ChunkId> needed, double unused) throws IOException {
         long freed = -repairFromEarlierCopies(needed);
         List<Pack> sparse = packs(needed).stream()
                 .filter(each -> each.total - each.used >= unused * each.total)
@@ -64,14 +64,14 @@ final class ChunkCollector {
      * An earlier copy of a chunk counts as unused, but may be the only intact one. Stores such chunks again, and
      * returns the bytes that took.
      */
-    private long repairFromEarlierCopies(Set<PieceId> needed) throws IOException {
+    private long repairFromEarlierCopies(Set<ChunkId> needed) throws IOException {
         Map<Long, Pack> intact = new TreeMap<>();
-        try (PieceReader reader = new PieceReader(index, folder, keys)) {
-            for (Map.Entry<PieceIndex.Place, PieceId> each : index.superseded()) {
-                PieceId id = each.getValue();
+        try (ChunkReader reader = new ChunkReader(index, folder, keys)) {
+            for (Map.Entry<ChunkIndex.Place, ChunkId> each : index.superseded()) {
+                ChunkId id = each.getValue();
                 if (needed.contains(id) && read(reader, id) == null) {
-                    PieceIndex.Place earlier = each.getKey();
-                    PieceIndex.Place damaged = reader.checkIsThere(id);
+                    ChunkIndex.Place earlier = each.getKey();
+                    ChunkIndex.Place damaged = reader.checkIsThere(id);
                     index.put(id, earlier);
                     if (read(reader, id) == null) {
                         index.put(id, damaged);
@@ -85,7 +85,7 @@ final class ChunkCollector {
     }
 
     /** Copies the needed chunks out of packs that are about to be quarantined. */
-    void rescue(Set<Long> from, Set<PieceId> needed) throws IOException {
+    void rescue(Set<Long> from, Set<ChunkId> needed) throws IOException {
         long unused = move(packs(needed).stream()
                 .filter(each -> from.contains(each.number))
                 .toList());
@@ -96,7 +96,7 @@ final class ChunkCollector {
         private final long number;
 
         /** The needed chunks, by offset. */
-        private final Map<Integer, PieceId> needed = new TreeMap<>();
+        private final Map<Integer, ChunkId> needed = new TreeMap<>();
 
         private long total;
         private long used;
@@ -107,7 +107,7 @@ final class ChunkCollector {
         }
     }
 
-    private Collection<Pack> packs(Set<PieceId> needed) {
+    private Collection<Pack> packs(Set<ChunkId> needed) {
         Map<Long, Pack> packs = new TreeMap<>();
         index.packs().forEach(each -> packs.put(each, new Pack(each)));
         index.all().forEach((id, place) -> {
@@ -136,10 +136,10 @@ final class ChunkCollector {
 
     /** Copies the needed chunks of some packs into new packs, and returns the number of bytes written. */
     private long move(List<Pack> from) throws IOException {
-        try (PieceReader reader = new PieceReader(index, folder, keys);
+        try (ChunkReader reader = new ChunkReader(index, folder, keys);
                 PackWriter writer = new PackWriter(index, folder, keys, packBytes, () -> {})) {
             for (Pack pack : from) {
-                for (PieceId each : pack.needed.values()) {
+                for (ChunkId each : pack.needed.values()) {
                     byte[] piece = read(reader, each);
                     if (piece == null) {
                         pack.isUnreadable = true;
@@ -151,7 +151,7 @@ final class ChunkCollector {
             }
             writer.flush();
             for (Pack pack : from) {
-                for (PieceId each : pack.isUnreadable ? List.<PieceId>of() : pack.needed.values()) {
+                for (ChunkId each : pack.isUnreadable ? List.<ChunkId>of() : pack.needed.values()) {
                     ByteBuffer unused = reader.read(each); // Verifies the new copy before the old one is deleted.
                 }
             }
@@ -159,7 +159,7 @@ final class ChunkCollector {
         }
     }
 
-    private static byte @Nullable [] read(PieceReader reader, PieceId id) throws IOException {
+    private static byte @Nullable [] read(ChunkReader reader, ChunkId id) throws IOException {
         try {
             return reader.bytes(id);
         } catch (StoreException | IllegalStateException unreadable) {

@@ -38,7 +38,7 @@ final class ContentWriter {
      *
      * @param pieces the ids of its chunks, which are added as they become known
      */
-    record Stored(List<PieceId> pieces, long bytes) {}
+    record Stored(List<ChunkId> pieces, long bytes) {}
 
     ContentWriter(PackWriter packs) {
         this.packs = packs;
@@ -51,7 +51,7 @@ final class ContentWriter {
      * @throws UnreadableException if the source cannot be read
      */
     Stored write(Source source, long expected, Function<byte[], PackedRecord> packing) throws IOException {
-        List<PieceId> pieces = new ArrayList<>();
+        List<ChunkId> pieces = new ArrayList<>();
         long total = 0;
         int filled = 0;
         boolean isEnd = false;
@@ -84,7 +84,7 @@ final class ContentWriter {
      * Stores the complete chunks in the buffer. Moves the remainder, whose boundary is not known yet, to the front, and
      * returns its length.
      */
-    private int cut(int filled, boolean isEnd, List<PieceId> pieces, Function<byte[], PackedRecord> packing)
+    private int cut(int filled, boolean isEnd, List<ChunkId> pieces, Function<byte[], PackedRecord> packing)
             throws IOException {
         int at = 0;
         while (filled - at >= Chunker.FILES.most() || isEnd && at < filled) {

@@ -30,7 +30,7 @@ record Entry(
         long file,
         long size,
         String target,
-        List<PieceId> pieces) {
+        List<ChunkId> pieces) {
     /** The type of an entry. */
     enum Kind {
         FOLDER,
@@ -51,7 +51,7 @@ record Entry(
                 && file == other.file;
     }
 
-    Entry with(List<PieceId> content) {
+    Entry with(List<ChunkId> content) {
         return new Entry(path, kind, mode, user, group, modified, changed, file, size, target, content);
     }
 
@@ -93,10 +93,10 @@ record Entry(
         write(out, pieces);
     }
 
-    static void write(DataOutputStream out, List<PieceId> pieces) throws IOException {
+    static void write(DataOutputStream out, List<ChunkId> pieces) throws IOException {
         out.writeInt(pieces.size());
-        ByteBuffer id = ByteBuffer.allocate(PieceId.BYTES);
-        for (PieceId each : pieces) {
+        ByteBuffer id = ByteBuffer.allocate(ChunkId.BYTES);
+        for (ChunkId each : pieces) {
             each.write(id.clear());
             out.write(id.array());
         }
@@ -119,11 +119,11 @@ record Entry(
                 pieces(in));
     }
 
-    static List<PieceId> pieces(DataInputStream in) throws IOException {
+    static List<ChunkId> pieces(DataInputStream in) throws IOException {
         int count = in.readInt();
-        List<PieceId> pieces = new ArrayList<>(count);
+        List<ChunkId> pieces = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            pieces.add(PieceId.read(ByteBuffer.wrap(in.readNBytes(PieceId.BYTES))));
+            pieces.add(ChunkId.read(ByteBuffer.wrap(in.readNBytes(ChunkId.BYTES))));
         }
         return pieces;
     }

@@ -16,7 +16,7 @@ final class EntryReader implements Iterator<Entry> {
     private final DataInputStream in;
     private @Nullable Entry next;
 
-    EntryReader(List<PieceId> pieces, byte[] rest, PieceReader reader) {
+    EntryReader(List<ChunkId> pieces, byte[] rest, ChunkReader reader) {
         in = new DataInputStream(new BufferedInputStream(new Pieces(pieces.iterator(), rest, reader)));
         next = load();
     }
@@ -58,12 +58,12 @@ final class EntryReader implements Iterator<Entry> {
 
     /** The concatenated bytes of all chunks. */
     private static final class Pieces extends InputStream {
-        private final Iterator<PieceId> pieces;
-        private final PieceReader reader;
+        private final Iterator<ChunkId> pieces;
+        private final ChunkReader reader;
         private byte @Nullable [] rest;
         private ByteArrayInputStream bytes = new ByteArrayInputStream(new byte[0]);
 
-        Pieces(Iterator<PieceId> pieces, byte[] rest, PieceReader reader) {
+        Pieces(Iterator<ChunkId> pieces, byte[] rest, ChunkReader reader) {
             this.pieces = pieces;
             this.rest = rest;
             this.reader = reader;

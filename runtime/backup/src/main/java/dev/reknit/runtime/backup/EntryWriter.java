@@ -15,7 +15,7 @@ import java.util.List;
  */
 final class EntryWriter {
     private final PackWriter packs;
-    private final List<PieceId> pieces = new ArrayList<>();
+    private final List<ChunkId> pieces = new ArrayList<>();
 
     /** The chunks that were submitted, but are not stored yet. */
     private final Deque<byte[]> waiting = new ArrayDeque<>();
@@ -51,7 +51,7 @@ final class EntryWriter {
     }
 
     /** Returns the stored chunks of the list. */
-    List<PieceId> pieces() {
+    List<ChunkId> pieces() {
         return pieces;
     }
 

@@ -49,7 +49,7 @@ final class FolderRestore {
 
     private final Selection selection;
     private final Iterable<Entry> entries;
-    private final PieceReader reader;
+    private final ChunkReader reader;
     private final String wanted;
     private final Path target;
     private final Existing existing;
@@ -110,7 +110,7 @@ final class FolderRestore {
     private record Written(FileChannel channel, Path file, Path place, Entry entry, boolean hasOwners) {}
 
     /** Prepares the restore of a selection. */
-    FolderRestore(Selection selection, PieceReader reader, Existing existing, Consumer<BackupProgress> progress) {
+    FolderRestore(Selection selection, ChunkReader reader, Existing existing, Consumer<BackupProgress> progress) {
         this.selection = selection;
         this.entries = selection.manifest().entries(reader);
         this.reader = reader;
@@ -208,7 +208,7 @@ final class FolderRestore {
     private void verifyReplacedStores() throws IOException {
         for (Entry each : entries) {
             if (selection.includes(each) && selection.isStoreFile(each.path())) {
-                for (PieceId piece : each.pieces()) {
+                for (ChunkId piece : each.pieces()) {
                     ByteBuffer unused = reader.read(piece);
                 }
             }
@@ -479,7 +479,7 @@ final class FolderRestore {
     /** The last segment of a log is stored without its trailing zeros. */
     private void fill(FileChannel out, Entry entry) throws IOException {
         long written = 0;
-        Iterator<PieceId> pieces = entry.pieces().iterator();
+        Iterator<ChunkId> pieces = entry.pieces().iterator();
         while (pieces.hasNext() || written < entry.size()) {
             ByteBuffer piece = pieces.hasNext()
                     ? reader.read(pieces.next())
@@ -507,10 +507,10 @@ final class FolderRestore {
         return hasContent(place, entry, reader);
     }
 
-    static boolean hasContent(Path file, Entry entry, PieceReader reader) {
+    static boolean hasContent(Path file, Entry entry, ChunkReader reader) {
         try (InputStream in = Files.newInputStream(file)) {
-            for (PieceId each : entry.pieces()) {
-                if (!PieceId.of(ByteBuffer.wrap(in.readNBytes(reader.length(each))))
+            for (ChunkId each : entry.pieces()) {
+                if (!ChunkId.of(ByteBuffer.wrap(in.readNBytes(reader.length(each))))
                         .equals(each)) {
                     return false;
                 }

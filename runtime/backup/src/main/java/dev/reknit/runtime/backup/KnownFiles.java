@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class KnownFiles {
     private final List<EntryReader> lists;
-    private final PieceIndex index;
+    private final ChunkIndex index;
     private final List<Manifest> bases;
-    private final PieceReader reader;
+    private final ChunkReader reader;
     private final @Nullable KeyProvider keys;
 
-    KnownFiles(List<Manifest> bases, PieceReader reader, @Nullable KeyProvider keys) {
+    KnownFiles(List<Manifest> bases, ChunkReader reader, @Nullable KeyProvider keys) {
         this.bases = bases;
         this.reader = reader;
         this.keys = keys;

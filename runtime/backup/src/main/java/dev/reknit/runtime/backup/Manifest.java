@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param rest the end of that list, which is in no chunk
  * @param key the id of the key that encrypts it and its chunks; empty for none
  */
-record Manifest(Backup backup, Origin origin, boolean isFinished, List<PieceId> list, byte[] rest, String key) {
+record Manifest(Backup backup, Origin origin, boolean isFinished, List<ChunkId> list, byte[] rest, String key) {
     private static final int FORMAT = 3;
 
     long number() {
@@ -37,13 +37,13 @@ record Manifest(Backup backup, Origin origin, boolean isFinished, List<PieceId> 
         return new Manifest(backup, origin, isFinished, list, rest, otherKey);
     }
 
-    Iterable<Entry> entries(PieceReader reader) {
+    Iterable<Entry> entries(ChunkReader reader) {
         return () -> new EntryReader(list, rest, reader);
     }
 
     /** Returns all chunks that a restore needs, in the order of the files. */
-    Set<PieceId> pieces(PieceReader reader) {
-        Set<PieceId> pieces = new LinkedHashSet<>(list);
+    Set<ChunkId> pieces(ChunkReader reader) {
+        Set<ChunkId> pieces = new LinkedHashSet<>(list);
         entries(reader).forEach(entry -> pieces.addAll(entry.pieces()));
         return pieces;
     }
@@ -57,7 +57,7 @@ record Manifest(Backup backup, Origin origin, boolean isFinished, List<PieceId> 
     /** One store of a backup, wherever in the source it lies. */
     record StorePart(Backup backup, Manifest manifest, Origin.StoreMark mark) {
         /** Returns its data files by name. */
-        Map<String, Entry> files(PieceReader reader) {
+        Map<String, Entry> files(ChunkReader reader) {
             Map<String, Entry> files = new TreeMap<>();
             for (Entry each : manifest.entries(reader)) {
                 String name = FileNames.last(each.path());

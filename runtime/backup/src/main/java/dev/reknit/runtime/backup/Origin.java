@@ -41,7 +41,7 @@ record Origin(
 
     /** Derives the id of a source from its path and from whatever distinguishes sources with that path. */
     static String id(String path, String owner) {
-        return PieceId.of(ByteBuffer.wrap(FileNames.encode(path + "\0" + owner)))
+        return ChunkId.of(ByteBuffer.wrap(FileNames.encode(path + "\0" + owner)))
                 .toString()
                 .substring(0, ID_DIGITS);
     }

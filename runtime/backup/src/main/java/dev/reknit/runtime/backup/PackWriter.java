@@ -31,19 +31,19 @@ final class PackWriter implements AutoCloseable {
             2 * Math.min(16, Runtime.getRuntime().availableProcessors()) * Chunker.FILES.most();
     private static final int PIECE = 1;
     private static final int INDEX = 2;
-    private static final PieceId NONE = new PieceId(0, 0, 0, 0);
+    private static final ChunkId NONE = new ChunkId(0, 0, 0, 0);
 
     /** Shared by all backups of the process: the threads only compute, and a backup may be as short as one call. */
     private static final Executor THREADS =
             IoThread.pool("reknit-backup", Runtime.getRuntime().availableProcessors());
 
-    private final PieceIndex index;
+    private final ChunkIndex index;
     private final Folder folder;
     private final @Nullable KeyProvider keys;
     private final int packBytes;
     private final Step afterPack;
     private final Deque<Turn> turns = new ArrayDeque<>();
-    private final List<PieceId> inPack = new ArrayList<>();
+    private final List<ChunkId> inPack = new ArrayList<>();
     private @Nullable BackupFileWriter pack;
     private int ahead;
     private boolean taking;
@@ -58,11 +58,11 @@ final class PackWriter implements AutoCloseable {
     /** Receives the id of a chunk once the chunk is stored. */
     @FunctionalInterface
     interface Taker {
-        void take(PieceId id) throws IOException;
+        void take(ChunkId id) throws IOException;
     }
 
     /** A hashed and compressed chunk. It has no record if the repository already has it. */
-    private record Made(PieceId id, int length, @Nullable PackedRecord record) {}
+    private record Made(ChunkId id, int length, @Nullable PackedRecord record) {}
 
     private record Turn(@Nullable FutureTask<Made> piece, int bytes, Taker taker) {}
 
@@ -72,7 +72,7 @@ final class PackWriter implements AutoCloseable {
      * @param packBytes the size above which a pack is finished
      * @param afterPack runs after each pack has become durable under its final name
      */
-    PackWriter(PieceIndex index, Folder folder, @Nullable KeyProvider keys, int packBytes, Step afterPack) {
+    PackWriter(ChunkIndex index, Folder folder, @Nullable KeyProvider keys, int packBytes, Step afterPack) {
         this.index = index;
         this.folder = folder;
         this.keys = RepositoryKeys.writing(keys, index.key());
@@ -99,7 +99,7 @@ final class PackWriter implements AutoCloseable {
     }
 
     private Made made(byte[] piece, Function<byte[], PackedRecord> packing) {
-        PieceId id = PieceId.of(ByteBuffer.wrap(piece));
+        ChunkId id = ChunkId.of(ByteBuffer.wrap(piece));
         return new Made(id, piece.length, index.has(id) ? null : packing.apply(piece));
     }
 
@@ -143,7 +143,7 @@ final class PackWriter implements AutoCloseable {
         return turn.piece() == null || turn.piece().isDone();
     }
 
-    private PieceId store(Made made) throws IOException {
+    private ChunkId store(Made made) throws IOException {
         PackedRecord record = made.record();
         if (record != null && !index.has(made.id())) {
             BackupFileWriter into = pack;
@@ -153,7 +153,7 @@ final class PackWriter implements AutoCloseable {
             }
             long at = into.add(PIECE, record);
             int bytes = (int) (into.end() - at);
-            index.put(made.id(), new PieceIndex.Place(into.number(), (int) at, bytes, made.length()));
+            index.put(made.id(), new ChunkIndex.Place(into.number(), (int) at, bytes, made.length()));
             inPack.add(made.id());
             stored += bytes;
             if (into.end() > packBytes) {
@@ -168,9 +168,9 @@ final class PackWriter implements AutoCloseable {
         if (full == null) {
             return;
         }
-        ByteBuffer entries = ByteBuffer.allocate(inPack.size() * PieceIndex.ENTRY);
-        for (PieceId each : inPack) {
-            PieceIndex.Place place = Objects.requireNonNull(index.place(each));
+        ByteBuffer entries = ByteBuffer.allocate(inPack.size() * ChunkIndex.ENTRY);
+        for (ChunkId each : inPack) {
+            ChunkIndex.Place place = Objects.requireNonNull(index.place(each));
             each.write(entries);
             entries.putInt(place.offset()).putInt(place.stored()).putInt(place.length());
         }

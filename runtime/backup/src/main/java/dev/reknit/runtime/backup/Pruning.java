@@ -85,11 +85,11 @@ final class Pruning {
                             + " has an encrypted store that could not be checked for missing files. Back up with its keys: --key-file FILE or --key-variable NAME.",
                     null);
         }
-        try (PieceReader reader = storage.reader(successor.key())) {
+        try (ChunkReader reader = storage.reader(successor.key())) {
             BackupVerification verification = new BackupVerification(reader, new ArrayList<>());
             if (verification.areWhole(successor.list())) {
-                Set<PieceId> unread = successor.pieces(reader);
-                Set<PieceId> shared = new HashSet<>(unread);
+                Set<ChunkId> unread = successor.pieces(reader);
+                Set<ChunkId> shared = new HashSet<>(unread);
                 for (Manifest each : expired) {
                     boolean canShare = each.key().equals(successor.key()) && verification.areWhole(each.list());
                     shared.retainAll(canShare ? each.pieces(reader) : Set.of());
@@ -105,16 +105,16 @@ final class Pruning {
 
     Deletion delete(Collection<Long> numbers, double unused) throws IOException {
         storage.discardIndex();
-        PieceIndex index = storage.index();
+        ChunkIndex index = storage.index();
         storage.recover();
         SortedSet<Long> gone = new TreeSet<>(numbers);
         catalog.delete(gone);
         List<String> damage = new ArrayList<>(catalog.damaged().values());
-        Map<String, Set<PieceId>> needed = needed(index, damage);
+        Map<String, Set<ChunkId>> needed = needed(index, damage);
         long freed = 0;
         // The chunks of a damaged backup are unknown, so none is freed.
         if (damage.isEmpty()) {
-            for (Map.Entry<String, Set<PieceId>> each : needed.entrySet()) {
+            for (Map.Entry<String, Set<ChunkId>> each : needed.entrySet()) {
                 freed += storage.collector(each.getKey()).run(each.getValue(), unused);
             }
         }
@@ -123,12 +123,12 @@ final class Pruning {
     }
 
     /** Returns the needed chunks for each key whose packs may be collected. */
-    private Map<String, Set<PieceId>> needed(PieceIndex index, List<String> damage) throws IOException {
-        Map<String, Set<PieceId>> needed = new TreeMap<>();
+    private Map<String, Set<ChunkId>> needed(ChunkIndex index, List<String> damage) throws IOException {
+        Map<String, Set<ChunkId>> needed = new TreeMap<>();
         index.keys().forEach(each -> needed.put(each, new HashSet<>()));
         for (Manifest each : catalog.all()) {
-            try (PieceReader reader = storage.reader(each.key())) {
-                for (PieceId piece : each.pieces(reader)) {
+            try (ChunkReader reader = storage.reader(each.key())) {
+                for (ChunkId piece : each.pieces(reader)) {
                     boolean isOwn = reader.index().has(piece);
                     needed.forEach((key, pieces) -> {
                         if (!isOwn || key.equals(each.key())) {
@@ -174,20 +174,20 @@ final class Pruning {
     }
 
     private boolean copyToCurrentKey(Manifest manifest) throws IOException {
-        try (PieceReader from = storage.reader(manifest.key());
-                PieceReader back = storage.reader();
+        try (ChunkReader from = storage.reader(manifest.key());
+                ChunkReader back = storage.reader();
                 PackWriter to = storage.writer(() -> {})) {
-            Set<PieceId> pieces = manifest.pieces(from);
+            Set<ChunkId> pieces = manifest.pieces(from);
             BackupVerification verification = new BackupVerification(back, new ArrayList<>());
             if (!manifest.key().equals(back.index().key())) {
                 verification.areWhole(pieces.stream().filter(back.index()::has).toList()); // Drops damaged copies.
             }
             pieces.removeIf(back.index()::has);
-            for (PieceId each : pieces) {
+            for (ChunkId each : pieces) {
                 to.add(from.bytes(each), from.packing(from.checkIsThere(each).pack()), id -> {});
             }
             to.flush();
-            for (PieceId each : pieces) {
+            for (ChunkId each : pieces) {
                 ByteBuffer unused = back.read(each);
             }
             return !pieces.isEmpty();

@@ -63,7 +63,7 @@ record Selection(Manifest manifest, String wanted, Path target, boolean besideSt
     }
 
     /** Reports each file that a restore would create, replace or delete. */
-    void preview(PieceReader reader, BiConsumer<String, String> changes) throws IOException {
+    void preview(ChunkReader reader, BiConsumer<String, String> changes) throws IOException {
         Set<Path> places = new HashSet<>();
         for (Entry each : manifest.entries(reader)) {
             if (includes(each)) {
@@ -82,7 +82,7 @@ record Selection(Manifest manifest, String wanted, Path target, boolean besideSt
         previewDeletions(target, places, changes);
     }
 
-    private boolean differs(Path place, Entry entry, PieceReader reader) throws IOException {
+    private boolean differs(Path place, Entry entry, ChunkReader reader) throws IOException {
         FileAttributes.Found now = FileAttributes.read(place, "");
         return now == null
                 || now.entry().kind() != entry.kind()

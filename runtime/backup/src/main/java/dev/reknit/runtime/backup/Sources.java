@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Sources {
     private final Catalog catalog;
-    private final PieceReader reader;
+    private final ChunkReader reader;
     private final String label;
 
-    Sources(Catalog catalog, PieceReader reader, String label) {
+    Sources(Catalog catalog, ChunkReader reader, String label) {
         this.catalog = catalog;
         this.reader = reader;
         this.label = label;

@@ -12,7 +12,7 @@ final class Storage {
     private final Folder folder;
     private final @Nullable KeyProvider keys;
     private final int packBytes;
-    private @Nullable PieceIndex index;
+    private @Nullable ChunkIndex index;
     private long lastPack;
 
     Storage(Folder folder, @Nullable KeyProvider keys, int packBytes) {
@@ -45,10 +45,10 @@ final class Storage {
     }
 
     /** Returns the view for the current key. */
-    PieceIndex index() throws IOException {
-        PieceIndex known = index;
+    ChunkIndex index() throws IOException {
+        ChunkIndex known = index;
         if (known == null) {
-            known = PieceIndex.of(folder, keys);
+            known = ChunkIndex.of(folder, keys);
             index = known;
         }
         known.skipTo(lastPack);
@@ -67,12 +67,12 @@ final class Storage {
         index = null;
     }
 
-    PieceReader reader() throws IOException {
+    ChunkReader reader() throws IOException {
         return reader(index().key());
     }
 
-    PieceReader reader(String key) throws IOException {
-        return new PieceReader(index().under(key), folder, keys);
+    ChunkReader reader(String key) throws IOException {
+        return new ChunkReader(index().under(key), folder, keys);
     }
 
     PackWriter writer(PackWriter.Step afterPack) throws IOException {

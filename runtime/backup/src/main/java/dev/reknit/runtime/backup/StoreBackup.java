@@ -35,7 +35,7 @@ final class StoreBackup {
     private final Map<String, Entry> known;
     private final BackupWriter writer;
     private final String path;
-    private final PieceReader reader;
+    private final ChunkReader reader;
     private final @Nullable KeyProvider keys;
 
     /** The last pack whose chunks need not be downloaded; 0 for none. */
@@ -51,7 +51,7 @@ final class StoreBackup {
             String path,
             Map<String, Entry> known,
             BackupWriter writer,
-            PieceReader reader,
+            ChunkReader reader,
             @Nullable KeyProvider keys,
             long lastKnownPack) {
         this.lastKnownPack = lastKnownPack;
@@ -74,7 +74,7 @@ final class StoreBackup {
         try {
             flaws = flaws(copy);
         } catch (StoreException e) {
-            List<PieceId> pieces = files.values().stream()
+            List<ChunkId> pieces = files.values().stream()
                     .flatMap(each -> each.pieces().stream())
                     .toList();
             if (new BackupVerification(reader, new ArrayList<>()).areWhole(pieces)) {

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class StoreHistory {
 
     private final List<Manifest.StorePart> oldestFirst;
-    private final PieceReader reader;
+    private final ChunkReader reader;
 
-    StoreHistory(List<Manifest.StorePart> oldestFirst, PieceReader reader) {
+    StoreHistory(List<Manifest.StorePart> oldestFirst, ChunkReader reader) {
         this.oldestFirst = oldestFirst;
         this.reader = reader;
     }

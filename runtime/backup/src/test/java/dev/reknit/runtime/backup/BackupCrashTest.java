@@ -198,7 +198,7 @@ class BackupCrashTest {
             Deletion again = backups.delete(
                     found.stream().filter(each -> !KEPT.contains(each)).toList());
             assertThat(again.damage()).isEmpty();
-            assertThat(PieceIndex.of(folder, null).all())
+            assertThat(ChunkIndex.of(folder, null).all())
                     .as("two files of each, and one of both")
                     .hasSize(5);
             Backup next = backUp(backups, 0);

@@ -27,7 +27,7 @@ final class ApplicationCode {
                 | NoSuchElementException
                 | DateTimeException
                 | StackOverflowError e) {
-            throw new StateReadException("The saved state does not fit " + place(e) + ": " + e + ". " + cure(e), e);
+            throw new StateReadException("The saved state does not fit " + place(e) + ": " + e + ". " + remedy(e), e);
         }
     }
 
@@ -37,7 +37,7 @@ final class ApplicationCode {
         return frames.length == 0 ? "the current classes" : "the current class " + frames[0].getClassName();
     }
 
-    private static String cure(Throwable thrown) {
+    private static String remedy(Throwable thrown) {
         return thrown instanceof ClassCastException
                 ? "Give the field its old type again, or a common supertype, such as Map for HashMap and TreeMap."
                 : "Change its code to accept the saved values, or go back to the version that wrote them.";

@@ -35,7 +35,7 @@ public final class Audit {
      * Returns whether the audit is complete. It stops after the last woven object, which millions of values may follow.
      */
     public boolean isDone() {
-        return walk.isDone() || met >= table.prints().count();
+        return walk.isDone() || met >= table.fingerprints().count();
     }
 
     /** Returns the work done so far, in bytes or their equivalent in time. */
@@ -67,14 +67,14 @@ public final class Audit {
             return walk.metUnnumbered() && table.isSaved(object);
         }
         long number = table.keeper().number(object);
-        if (!table.prints().has(number)) {
+        if (!table.fingerprints().has(number)) {
             return false;
         }
         met++;
         if (table.histories().get(number) instanceof FieldHistory fields) {
             return !table.histories().matches(object, fields) && object.reknit$mark() < 0;
         }
-        return !(read && table.prints().is(number, table.trial().print())) && object.reknit$mark() < 0;
+        return !(read && table.fingerprints().is(number, table.trial().print())) && object.reknit$mark() < 0;
     }
 
     private static long leastWork(Object object) {

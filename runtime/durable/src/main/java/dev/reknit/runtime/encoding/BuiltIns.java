@@ -11,9 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the serializers of the JDK's classes. Together they link some 200 lambdas, so each of the common ones, in {@link
- * Values} and {@link MutableCollections}, is created on first use. The rarer ones form the families of this enum, which
- * are initialized when a search reaches them. No class or stored name has two serializers.
+ * Finds the serializers of the JDK's classes. Together they link some 200 lambdas, so each of the common ones, in
+ * {@link Values} and {@link MutableCollections}, is created on first use. The rarer ones form the families of this
+ * enum, which are initialized when a search reaches them. No class or stored name has two serializers.
  */
 enum BuiltIns {
     TIMES,
@@ -104,10 +104,10 @@ enum BuiltIns {
             initialized = true;
         }
         return switch (this) {
-            case TIMES -> Times.ALL;
-            case LINKED -> Linked.ALL;
+            case TIMES -> TimeSerializers.ALL;
+            case LINKED -> LinkedSerializers.ALL;
             case IMMUTABLE -> ImmutableCollectionSerializers.ALL;
-            case HOLDERS -> Holders.ALL;
+            case HOLDERS -> HolderSerializers.ALL;
             case ENUMS -> Enums.ALL;
             case COMPARATORS -> Comparators.ALL;
             case VIEWS -> Views.ALL;

@@ -21,7 +21,7 @@ import java.util.function.IntPredicate;
  * collections that cannot find their keys are refilled.
  */
 final class DeferredContents {
-    private static final int MOST_PASSES = 10;
+    private static final int MAX_PASSES = 10;
 
     private final GraphDecoding graph;
     private final StoredGraph stored;
@@ -171,7 +171,7 @@ final class DeferredContents {
         int[] all = filled.stream().toArray();
         int[] wrong = forgetHashes(constructed) ? all : wrong(all);
         for (int pass = 0, before = Integer.MAX_VALUE;
-                wrong.length > 0 && wrong.length < before && pass < MOST_PASSES;
+                wrong.length > 0 && wrong.length < before && pass < MAX_PASSES;
                 pass++) {
             before = pass == 0 ? Integer.MAX_VALUE : wrong.length;
             Arrays.stream(wrong).forEach(each -> fillAgain(each, false));

@@ -89,7 +89,7 @@ final class EditHistory extends History {
             return;
         }
         if (added > edits.length - end) {
-            makeRoom(added, limit);
+            ensureCapacity(added, limit);
         }
         if (retained == starts.length) {
             starts = Arrays.copyOf(starts, 2 * retained + 2);
@@ -100,7 +100,7 @@ final class EditHistory extends History {
         count++;
     }
 
-    private void makeRoom(int added, int limit) {
+    private void ensureCapacity(int added, int limit) {
         long needed = Math.min(Math.min(base(true), base(false)), copy == null ? count : copyRevision);
         long first = Math.max(needed, count - retained);
         if (end - start(first) > limit) {

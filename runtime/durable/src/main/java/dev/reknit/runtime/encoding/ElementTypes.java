@@ -48,7 +48,7 @@ final class ElementTypes {
 
     static StateReadException unchangeable(Variable variable) {
         return new StateReadException("The elements of " + variable.name()
-                + " had another type when they were saved, and are in an immutable container. " + variable.cure());
+                + " had another type when they were saved, and are in an immutable container. " + variable.remedy());
     }
 
     @SuppressWarnings("unchecked") // The element types are checked here.
@@ -123,7 +123,7 @@ final class ElementTypes {
         if (!Conversion.isWider(Conversion.letter(value.getClass().descriptorString()), letter)) {
             throw new StateReadException(
                     "The saved state has a " + value.getClass().getName() + " in " + variable.name() + ", which is for "
-                            + type.getName() + " now. " + variable.cure());
+                            + type.getName() + " now. " + variable.remedy());
         }
         converted = true;
         return Conversion.to(letter, value, new Shape.Field(variable.name(), type.descriptorString(), false));

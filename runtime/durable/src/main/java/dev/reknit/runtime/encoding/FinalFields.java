@@ -105,7 +105,7 @@ final class FinalFields {
 
     /** As {@link #check}, for the durable object itself. */
     static void checkRoot(Object there, Descriptor then, @Nullable Serializer serializer) {
-        if (!fits(MadeSerializer.ofThere(there), then, serializer)) {
+        if (!fits(GeneratedSubclassSerializer.ofThere(there), then, serializer)) {
             String now = there.getClass().getName();
             throw new StateReadException("it was saved as " + then.name() + ", and is constructed as " + now
                     + " now. Construct the former, or give " + now + " a @Checkpointed(name = \"...\") of its own");

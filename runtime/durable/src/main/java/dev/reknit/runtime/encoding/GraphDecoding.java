@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GraphDecoding {
     /** Bounds the recursion through final fields. From half this depth on, objects are created deepest first. */
-    static final int DEEPEST = 200;
+    static final int MAX_DEPTH = 200;
 
     private final StateTypes types;
     private final StoredGraph stored = new StoredGraph();
@@ -378,7 +378,7 @@ public final class GraphDecoding {
         if (made instanceof UnknownObject unknown) {
             return unknown.serializer;
         }
-        Serializer today = MadeSerializer.ofThere(made);
+        Serializer today = GeneratedSubclassSerializer.ofThere(made);
         if (today instanceof FormSerializer
                 || today instanceof FieldsSerializer
                 || Form.of(stored.typeOf(slot).descriptor) != null) {
@@ -420,7 +420,7 @@ public final class GraphDecoding {
             }
             return made;
         }
-        if (depth > DEEPEST / 2) {
+        if (depth > MAX_DEPTH / 2) {
             FinalFields.deepestFirst(
                     stored, slot, each -> slots.objects[each] == null && !underWay.get(each), this::make);
             made = slots.objects[slot];
@@ -722,7 +722,7 @@ public final class GraphDecoding {
             return;
         }
         Serializer saved = serializer(type);
-        if (saved instanceof Former) {
+        if (saved instanceof LegacySerializer) {
             return; // The earlier version stored this type as immutable, so there is nothing to restore.
         }
         FinalFields.check(

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #letGo} is called: creating weak references takes time, so that is done when no call is waiting.
  */
 final class IdentityTable {
-    private static final int FEWEST_BITS = 4;
+    private static final int MIN_BITS = 4;
 
     // Most states have no untracked part, so the first entry allocates the arrays.
     private static final long[] NO_INDEX = new long[2];
@@ -40,7 +40,7 @@ final class IdentityTable {
     private @Nullable Object[] objects = NO_OBJECTS;
 
     private long[] numbers = NO_LONGS;
-    private long[] prints = NO_LONGS;
+    private long[] fingerprints = NO_LONGS;
     private int count;
 
     /** The number of entries that are held weakly. */
@@ -80,11 +80,11 @@ final class IdentityTable {
     /** Assigns a number to an object that has none. */
     void put(Object object, long number) {
         if (count == objects.length) {
-            makeRoom();
+            ensureCapacity();
         }
         objects[count] = object;
         numbers[count] = number;
-        prints[count] = 0;
+        fingerprints[count] = 0;
         count++;
         note(hash(object), count);
     }
@@ -120,11 +120,11 @@ final class IdentityTable {
 
     /** Returns the fingerprint of the object at a position, or 0 if it has none. */
     long print(int place) {
-        return prints[place];
+        return fingerprints[place];
     }
 
     void print(int place, long now) {
-        prints[place] = now;
+        fingerprints[place] = now;
     }
 
     /** Returns whether the object at a position has not been collected. */
@@ -137,7 +137,7 @@ final class IdentityTable {
      *
      * @throws OutOfMemoryError if the arrays cannot be allocated; the table is then unchanged
      */
-    private void makeRoom() {
+    private void ensureCapacity() {
         int[] placesAfter = new int[count];
         int retained = 0;
         int retainedLet = 0;
@@ -147,24 +147,24 @@ final class IdentityTable {
                 retainedLet = i < let ? retained : retainedLet;
             }
         }
-        int bits = Math.max(FEWEST_BITS, 1 + Integer.SIZE - Integer.numberOfLeadingZeros(Math.max(retained, 1) - 1));
+        int bits = Math.max(MIN_BITS, 1 + Integer.SIZE - Integer.numberOfLeadingZeros(Math.max(retained, 1) - 1));
         long[] oldIndex = index;
         long[] newIndex = new long[1 << bits];
         @Nullable Object[] newObjects = new @Nullable Object[most(newIndex.length)];
         long[] newNumbers = new long[newObjects.length];
-        long[] newPrints = new long[newObjects.length];
+        long[] newFingerprints = new long[newObjects.length];
         for (int i = 0; i < count; i++) {
             if (placesAfter[i] != 0) {
                 newObjects[placesAfter[i] - 1] = objects[i];
                 newNumbers[placesAfter[i] - 1] = numbers[i];
-                newPrints[placesAfter[i] - 1] = prints[i];
+                newFingerprints[placesAfter[i] - 1] = fingerprints[i];
             }
         }
         index = newIndex;
         shift = Integer.SIZE - bits;
         objects = newObjects;
         numbers = newNumbers;
-        prints = newPrints;
+        fingerprints = newFingerprints;
         count = retained;
         let = retainedLet;
         for (long each : oldIndex) {

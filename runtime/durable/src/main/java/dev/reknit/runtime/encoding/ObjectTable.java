@@ -51,7 +51,7 @@ public final class ObjectTable extends Numbers {
     private NumberSet referred = new NumberSet();
 
     /** The fingerprints of the saved woven objects, for an {@link Audit}. */
-    private Fingerprints prints = new Fingerprints();
+    private Fingerprints fingerprints = new Fingerprints();
 
     private boolean gathers;
 
@@ -451,7 +451,7 @@ public final class ObjectTable extends Numbers {
         histories.beginAnew();
         classesInLog = 0;
         saved = new NumberSet();
-        prints = new Fingerprints();
+        fingerprints = new Fingerprints();
     }
 
     /**
@@ -460,7 +460,7 @@ public final class ObjectTable extends Numbers {
     public void forget(long number) {
         histories.forget(number);
         saved.remove(number);
-        prints.remove(number);
+        fingerprints.remove(number);
     }
 
     EditHistories histories() {
@@ -700,15 +700,15 @@ public final class ObjectTable extends Numbers {
         return trial;
     }
 
-    Fingerprints prints() {
-        return prints;
+    Fingerprints fingerprints() {
+        return fingerprints;
     }
 
     /** Declares an object's current contents as saved. For a woven object, an {@link Audit} then expects them. */
     public void expect(Object object) {
         long number = wovenNumber(object);
         if (number != 0 && trial.write(object)) {
-            prints.put(number, trial.print());
+            fingerprints.put(number, trial.print());
         }
     }
 
@@ -722,7 +722,7 @@ public final class ObjectTable extends Numbers {
         long number = wovenNumber(object);
         if (number != 0) {
             if (saved.has(number)) {
-                prints.put(number, trial.print());
+                fingerprints.put(number, trial.print());
             }
             return;
         }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Skips encoded values without creating objects, and reports the numbers of the objects that they refer to. */
 final class Scan {
-    private static final int DEEPEST = 400;
+    private static final int MAX_DEPTH = 400;
 
     private final IntFunction<StoredClass> classes;
     private int depth;
@@ -55,7 +55,7 @@ final class Scan {
 
     private void skipValue(ByteInput in, @Nullable LongConsumer numbers) {
         Descriptor type = classes.apply(in.count()).descriptor;
-        if (++depth > DEEPEST) {
+        if (++depth > MAX_DEPTH) {
             depth = 0;
             throw in.damaged("values nested too deep");
         }

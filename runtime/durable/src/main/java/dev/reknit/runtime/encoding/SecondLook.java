@@ -121,7 +121,7 @@ public final class SecondLook {
                 && next instanceof Saveable
                 && table.histories().get(table.number(next)) instanceof FieldHistory fields) {
             // An audit compares the fields of an object that has a fingerprint; any other needs a current one.
-            if (!table.prints().has(fields.number) && table.trial().write(next)) {
+            if (!table.fingerprints().has(fields.number) && table.trial().write(next)) {
                 table.looked(next);
             }
             return table.histories().matches(next, fields) ? 0 : -1;

@@ -45,7 +45,7 @@ final class Serializers {
         if (Saveable.class.isAssignableFrom(type) && !CapturableTypes.isLibrary(GeneratedClasses.bean(type))) {
             Class<?> woven = GeneratedClasses.bean(type);
             return woven != type && Saveable.class.isAssignableFrom(woven)
-                    ? new MadeSerializer(type, of(woven))
+                    ? new GeneratedSubclassSerializer(type, of(woven))
                     : SaveableSerializer.of(type);
         }
         Serializer codec = Codecs.of(type);

@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
  * numbers, and where two runs collide each lookup would probe a whole run.
  */
 final class Slots {
-    private static final int FEWEST_BITS = 4;
-    private static final int INITIAL_CAPACITY = 1 << (FEWEST_BITS - 1);
+    private static final int MIN_BITS = 4;
+    private static final int INITIAL_CAPACITY = 1 << (MIN_BITS - 1);
     private static final int ROW_BITS = 3;
     private static final int IN_ROW = (1 << ROW_BITS) - 1;
 
     /** 2^64 divided by the golden ratio, which spreads numbers evenly whatever their stride. */
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
-    private int[] table = new int[1 << FEWEST_BITS];
+    private int[] table = new int[1 << MIN_BITS];
 
     /** The right shift that turns a row's hash into its index among the rows. */
-    private int shift = Long.SIZE - FEWEST_BITS + ROW_BITS;
+    private int shift = Long.SIZE - MIN_BITS + ROW_BITS;
 
     private long[] numbers = new long[INITIAL_CAPACITY];
     private int count;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateReader extends ByteInput {
     /** The maximum nesting of inline values. Valid data stays far below it. */
-    private static final int DEEPEST = 200;
+    private static final int MAX_DEPTH = 200;
 
     /** A stored size up to this number is trusted without checking it against the length of the input. */
     private static final int FEW = 1 << 16;
@@ -55,7 +55,7 @@ public final class StateReader extends ByteInput {
         end = to;
         slot = slotOfObject;
         depth++;
-        if (depth > GraphDecoding.DEEPEST) {
+        if (depth > GraphDecoding.MAX_DEPTH) {
             throw damaged("objects that refer to each other by final fields, too deep");
         }
     }
@@ -306,7 +306,7 @@ public final class StateReader extends ByteInput {
 
     private Object value() {
         StoredClass type = graph.stored().stored(count());
-        if (!type.descriptor.kind().inline || depth > DEEPEST + GraphDecoding.DEEPEST) {
+        if (!type.descriptor.kind().inline || depth > MAX_DEPTH + GraphDecoding.MAX_DEPTH) {
             throw damaged("values nested too deep, or an object where a value should be");
         }
         type = graph.readAs(type, this);

@@ -111,7 +111,7 @@ public final class StateTypes {
         String name = descriptor.name();
         Serializer built = descriptor.kind() == Kind.CODEC ? Codecs.named(name) : builtIn(name);
         if (built != null) {
-            Serializer former = built.shapes().equals(descriptor.levels()) ? null : Former.of(descriptor);
+            Serializer former = built.shapes().equals(descriptor.levels()) ? null : LegacySerializer.of(descriptor);
             return former != null ? former : checked(built, descriptor);
         }
         Class<?> type = name.endsWith("[]") ? array(name) : named(name);

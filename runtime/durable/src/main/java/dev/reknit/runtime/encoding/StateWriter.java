@@ -18,7 +18,7 @@ public sealed class StateWriter permits FieldSum, FieldValues, PartReader {
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    private static final int MOST_NUMBER_BYTES = 9;
+    private static final int MAX_NUMBER_BYTES = 9;
 
     private final ClassTable classes;
     private final Numbers numbers;
@@ -158,12 +158,12 @@ public sealed class StateWriter permits FieldSum, FieldValues, PartReader {
 
     /** Writes a number in the variable-length format of {@link ByteInput#number}. */
     void putNumber(long value) {
-        ensure(MOST_NUMBER_BYTES);
+        ensure(MAX_NUMBER_BYTES);
         at = write(value, bytes, at);
     }
 
     private void putTagged(int tag, long value) {
-        ensure(1 + MOST_NUMBER_BYTES);
+        ensure(1 + MAX_NUMBER_BYTES);
         byte[] to = bytes;
         int place = at;
         to[place] = (byte) tag;
@@ -176,7 +176,7 @@ public sealed class StateWriter permits FieldSum, FieldValues, PartReader {
      * @return the offset of that byte
      */
     int putHead(long number, int type) {
-        ensure(2 * MOST_NUMBER_BYTES + 1);
+        ensure(2 * MAX_NUMBER_BYTES + 1);
         byte[] to = bytes;
         int place = write(type, to, write(number, to, at));
         at = place + 1;
@@ -224,7 +224,7 @@ public sealed class StateWriter permits FieldSum, FieldValues, PartReader {
             return;
         }
         int length = text.length();
-        ensure(length + MOST_NUMBER_BYTES + 1);
+        ensure(length + MAX_NUMBER_BYTES + 1);
         byte[] to = bytes;
         to[at] = Tag.LATIN;
         int place = write(length, to, at + 1);
@@ -247,7 +247,7 @@ public sealed class StateWriter permits FieldSum, FieldValues, PartReader {
         if (length > Integer.MAX_VALUE / 2 - 1024) {
             throw refusal("a string of " + length + " characters, which is too long");
         }
-        ensure(length * 2 + MOST_NUMBER_BYTES + 1);
+        ensure(length * 2 + MAX_NUMBER_BYTES + 1);
         bytes[at++] = Tag.WIDE;
         putNumber(length);
         for (int i = 0; i < length; i++) {
@@ -385,16 +385,16 @@ public sealed class StateWriter permits FieldSum, FieldValues, PartReader {
     RuntimeException refusal(String found, @Nullable Class<?> type) {
         return numbers instanceof CallNumbers && trace == null
                 ? new StateCaptureException(
-                        "An argument" + (call == null ? "" : " of " + call) + " holds " + withoutCure(found)
+                        "An argument" + (call == null ? "" : " of " + call) + " holds " + withoutRemedy(found)
                                 + "; pass data",
                         null)
                 : new Refusal(found, type);
     }
 
     /** Removes the remedy from a reason, since it applies to fields and not to arguments. */
-    private static String withoutCure(String found) {
-        int cure = found.indexOf(": ");
-        return cure < 0 ? found : found.substring(0, cure);
+    private static String withoutRemedy(String found) {
+        int remedy = found.indexOf(": ");
+        return remedy < 0 ? found : found.substring(0, remedy);
     }
 
     byte[] bytes() {

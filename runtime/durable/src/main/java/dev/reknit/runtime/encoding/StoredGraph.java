@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredGraph {
     /** The minimum number of obsolete bytes that justifies a compaction. */
-    private static final long MOST_OUTDATED = 1 << 23;
+    private static final long MAX_OUTDATED = 1 << 23;
 
     private static final int PART = 1 << 18;
 
@@ -67,7 +67,7 @@ final class StoredGraph {
             parts.add(whole);
             held += whole.length;
             objects(new ByteInput(whole, 0, whole.length));
-            if (outdated > MOST_OUTDATED && outdated > held / 2) {
+            if (outdated > MAX_OUTDATED && outdated > held / 2) {
                 compact();
             }
         } else {

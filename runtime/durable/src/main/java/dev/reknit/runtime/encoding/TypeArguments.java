@@ -122,7 +122,7 @@ final class TypeArguments {
             if (isFinalOfPlatform(type.raw()) && isFinalOfPlatform(value.getClass())) {
                 throw new StateReadException(
                         "The saved state has a " + value.getClass().getName() + " within " + variable.name()
-                                + ", which requires a " + type.raw().getName() + " now. " + variable.cure());
+                                + ", which requires a " + type.raw().getName() + " now. " + variable.remedy());
             }
         } else if (!type.arguments().isEmpty()) {
             ahead.add(new Declared(type, value));

@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The serializers of JDK value types, except those in {@link Times}. */
+/** The serializers of JDK value types, except those in {@link TimeSerializers}. */
 final class Values {
     private Values() {}
 

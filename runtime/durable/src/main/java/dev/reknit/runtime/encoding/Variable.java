@@ -6,9 +6,9 @@ import java.lang.reflect.Parameter;
 /**
  * A field or parameter, for the message that its value was saved with different type arguments.
  *
- * @param cure the remedy, as a sentence
+ * @param remedy the remedy, as a sentence
  */
-record Variable(String name, String cure) {
+record Variable(String name, String remedy) {
     static Variable of(Field field) {
         return new Variable(
                 field.toGenericString(),

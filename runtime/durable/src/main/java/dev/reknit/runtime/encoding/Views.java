@@ -64,7 +64,7 @@ final class Views extends Serializer {
                 ALL.get(Collections.unmodifiableNavigableMap(MAP).getClass()));
         ALL.put(KeySetSerializer.PLAIN.type(), KeySetSerializer.PLAIN);
         ALL.put(KeySetSerializer.TRACKED.type(), KeySetSerializer.TRACKED);
-        if (Runtime.version().feature() >= Linked.JAVA_WITH_SEQUENCED) {
+        if (Runtime.version().feature() >= LinkedSerializers.JAVA_WITH_SEQUENCED) {
             later("unmodifiableSequencedCollection", new ArrayList<>());
             later("unmodifiableSequencedSet", new LinkedHashSet<>());
             later("unmodifiableSequencedMap", new LinkedHashMap<>());

@@ -73,7 +73,7 @@ class OddValuesTest {
     @ValueSource(ints = {Year.MIN_VALUE, -1, 0, 9_999, 10_000, Year.MAX_VALUE})
     void monthThatAnEarlierVersionHasSavedAsText_isRead(int year) {
         YearMonth month = YearMonth.of(year, 12);
-        assertThat(Former.yearMonth(month.toString())).isEqualTo(month);
+        assertThat(LegacySerializer.yearMonth(month.toString())).isEqualTo(month);
     }
 
     @Test

@@ -6,23 +6,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PrintsTest {
-    private final Fingerprints prints = new Fingerprints();
+    private final Fingerprints fingerprints = new Fingerprints();
 
     /** The halves of -1 cancel out. */
     @ParameterizedTest
     @CsvSource({"1, 7", "63, -1", "64, 7", "1000000, -1"})
     void print_isThereUntilItIsRemoved(long number, long print) {
-        prints.put(number, 3);
-        prints.put(number, print);
-        prints.put(number + 1, 3);
-        assertThat(prints.is(number, print)).isTrue();
-        assertThat(prints.is(number, 3)).isFalse();
-        assertThat(prints.count()).isEqualTo(2);
+        fingerprints.put(number, 3);
+        fingerprints.put(number, print);
+        fingerprints.put(number + 1, 3);
+        assertThat(fingerprints.is(number, print)).isTrue();
+        assertThat(fingerprints.is(number, 3)).isFalse();
+        assertThat(fingerprints.count()).isEqualTo(2);
 
-        prints.remove(number);
-        prints.remove(number);
-        assertThat(prints.has(number)).isFalse();
-        assertThat(prints.is(number + 1, 3)).isTrue();
-        assertThat(prints.count()).isOne();
+        fingerprints.remove(number);
+        fingerprints.remove(number);
+        assertThat(fingerprints.has(number)).isFalse();
+        assertThat(fingerprints.is(number + 1, 3)).isTrue();
+        assertThat(fingerprints.count()).isOne();
     }
 }

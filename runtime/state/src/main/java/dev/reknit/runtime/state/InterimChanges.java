@@ -20,7 +20,7 @@ final class InterimChanges {
     private final UndoLog log;
 
     /** The log position up to which entries were reported. */
-    private int told = IDLE;
+    private int reported = IDLE;
 
     private Set<Object> writtenAgain = Set.of();
     private Set<Object> metAgain = Set.of();
@@ -31,14 +31,14 @@ final class InterimChanges {
 
     /** Reports the changes so far. Called before the scope of a nested replayable call opens. */
     void beforeRepeatable() {
-        told = Math.max(told, 0);
-        tell();
+        reported = Math.max(reported, 0);
+        report();
         log.renewEpoch();
     }
 
     /** Returns whether a nested replayable call has run, and this thread is not in one now. */
     boolean isBetweenRepeatables() {
-        return told != IDLE && !log.isInRepeatable() && log.redo() == null;
+        return reported != IDLE && !log.isInRepeatable() && log.redo() == null;
     }
 
     /** Notes a write to an array of which the scope already has a copy. */
@@ -63,8 +63,8 @@ final class InterimChanges {
 
     /** Called before a nested scope transfers its entries to the enclosing scope. */
     void keeping(LogScope scope) {
-        if (!scope.isRepeatable() || told < scope.start()) {
-            tell();
+        if (!scope.isRepeatable() || reported < scope.start()) {
+            report();
             return;
         }
         CommitListener listener = scope.listener();
@@ -76,31 +76,31 @@ final class InterimChanges {
 
     /** Called after a nested scope has transferred its entries, or rolled them back. */
     void ended(LogScope scope, boolean kept) {
-        told = kept ? log.mark() : Math.min(told, scope.start());
+        reported = kept ? log.mark() : Math.min(reported, scope.start());
         log.arrays().forgetLast();
         if (scope.isRepeatable()) {
             log.renewEpoch();
         }
     }
 
-    private void tell() {
-        if (told == log.mark() && writtenAgain.isEmpty() && metAgain.isEmpty()) {
+    private void report() {
+        if (reported == log.mark() && writtenAgain.isEmpty() && metAgain.isEmpty()) {
             return;
         }
-        Keeper.committed(log, told);
+        Keeper.committed(log, reported);
         for (int i = 0; i < log.depth(); i++) {
             LogScope scope = log.scope(i);
             CommitListener listener = scope.listener();
             if (listener != null && scope.outermostOnItsObject() == scope) {
-                listener.changedSoFar(to -> tell(Math.max(told, scope.start()), to));
+                listener.changedSoFar(to -> report(Math.max(reported, scope.start()), to));
             }
         }
-        told = log.mark();
+        reported = log.mark();
         forgetRepeated();
         log.arrays().forgetLast();
     }
 
-    private void tell(int from, ChangedObjects to) {
+    private void report(int from, ChangedObjects to) {
         log.changedSince(from, to);
         writtenAgain.forEach(to::changed);
         metAgain.forEach(to::copied);
@@ -113,8 +113,8 @@ final class InterimChanges {
 
     /** The outermost scope has ended. */
     void clear() {
-        if (told != IDLE) {
-            told = IDLE;
+        if (reported != IDLE) {
+            reported = IDLE;
             forgetRepeated();
         }
     }

@@ -101,7 +101,7 @@ final class JdkValues {
     }
 
     static Codec<?, ?> timestamp() {
-        return new ValueCodec<Date, TimestampState>(TimestampState::of, TimestampState::putBack);
+        return new ValueCodec<Date, TimestampState>(TimestampState::of, TimestampState::restore);
     }
 
     static Codec<?, ?> date() {
@@ -117,7 +117,7 @@ final class JdkValues {
     }
 
     static Codec<?, ?> buffer() {
-        return new ValueCodec<>(BufferState::of, BufferState::putBack);
+        return new ValueCodec<>(BufferState::of, BufferState::restore);
     }
 
     private static void set(Calendar calendar, Calendar saved) {
@@ -137,7 +137,7 @@ final class JdkValues {
             return new TimestampState(timestamp.getTime(), (Integer) call(timestamp, "getNanos"));
         }
 
-        static void putBack(Date timestamp, TimestampState saved) {
+        static void restore(Date timestamp, TimestampState saved) {
             timestamp.setTime(saved.millis());
             call(timestamp, "setNanos", saved.nanos());
         }
@@ -185,7 +185,7 @@ final class JdkValues {
             return new BufferState(buffer.array(), buffer.position(), buffer.limit(), order);
         }
 
-        static void putBack(Buffer buffer, BufferState saved) {
+        static void restore(Buffer buffer, BufferState saved) {
             buffer.limit(saved.limit()).position(saved.position());
             if (buffer instanceof ByteBuffer bytes) {
                 bytes.order(saved.order());

@@ -231,9 +231,9 @@ public abstract class Keeper {
             boolean isShared = Sharers.remove(part, id);
             if (part instanceof Marked object) {
                 long mark = object.reknit$mark();
-                List<Keeper> heirs = keeps(object) ? Sharers.of(object) : List.of();
-                if (!heirs.isEmpty()) {
-                    long heir = heirs.get(0).id;
+                List<Keeper> sharers = keeps(object) ? Sharers.of(object) : List.of();
+                if (!sharers.isEmpty()) {
+                    long heir = sharers.get(0).id;
                     mark = (mark & FLAGS) | bound(object, Sharers.claim(object, heir));
                     isShared = Sharers.remove(object, heir);
                 }

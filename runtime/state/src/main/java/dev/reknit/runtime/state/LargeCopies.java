@@ -14,9 +14,9 @@ final class LargeCopies {
     private static final int LARGE = 10_000;
 
     /** Bounds the memory for remembering warnings; further places are not reported. */
-    private static final int MOST = 1_000;
+    private static final int MAX_REPORTS = 1_000;
 
-    private static final Set<String> TOLD = ConcurrentHashMap.newKeySet();
+    private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
     private LargeCopies() {}
 
@@ -32,7 +32,9 @@ final class LargeCopies {
     /** Publishes the warning, unless this place was already reported. */
     static void tell(Site site, ObjectPath part, int elements) {
         Environment environment = Environment.current();
-        if (environment.wants(Event.StateCopied.class) && TOLD.size() < MOST && TOLD.add(site + " " + part)) {
+        if (environment.wants(Event.StateCopied.class)
+                && REPORTED.size() < MAX_REPORTS
+                && REPORTED.add(site + " " + part)) {
             environment.publish(new Event.StateCopied(site, part.toString(), elements));
         }
     }

@@ -109,7 +109,7 @@ final class LockWait {
         Waiter waiter = begin();
         boolean interrupted = false;
         long pause = hasMonitor ? FIRST_LOOK_WITH_MONITOR_NANOS : FIRST_LOOK_NANOS;
-        boolean told = false;
+        boolean reported = false;
         long now = began;
         try {
             while (true) {
@@ -135,9 +135,9 @@ final class LockWait {
                 if (left(now) <= 0) {
                     throw tooLong(now);
                 }
-                if (!told && now - began >= LONG_NANOS) {
-                    told = true;
-                    tell(now - began);
+                if (!reported && now - began >= LONG_NANOS) {
+                    reported = true;
+                    report(now - began);
                 }
             }
         } finally {
@@ -226,7 +226,7 @@ final class LockWait {
         return simple + "@" + Integer.toHexString(System.identityHashCode(object));
     }
 
-    private void tell(long nanos) {
+    private void report(long nanos) {
         Thread owner = lock.owner();
         if (owner != null) {
             Environment.current().publish(new Event.CallWaits(site, name(), describe(owner), nanos));

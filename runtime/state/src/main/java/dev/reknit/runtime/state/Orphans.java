@@ -8,9 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Warns, once per class, about a part that is changed after its durable object was garbage collected. */
 final class Orphans {
     /** Bounds the memory for remembering warnings; further classes are not reported. */
-    private static final int MOST = 100;
+    private static final int MAX_REPORTS = 100;
 
-    private static final Set<String> TOLD = ConcurrentHashMap.newKeySet();
+    private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
     /** Whether this thread is giving an object a new state. */
     static final ThreadLocal<Boolean> REFILLING = ThreadLocal.withInitial(() -> false);
@@ -19,7 +19,7 @@ final class Orphans {
 
     static void tell(Marked part) {
         Class<?> type = part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
-        if (!REFILLING.get() && TOLD.size() < MOST && TOLD.add(type.getName())) {
+        if (!REFILLING.get() && REPORTED.size() < MAX_REPORTS && REPORTED.add(type.getName())) {
             Environment.current().publish(StoreCode.CHANGE_AFTER_COLLECTION.at(type.getName()));
         }
     }

@@ -10,7 +10,7 @@ import java.util.Set;
 /** The progress of a rollback: how much was restored, and the failures. One instance is reused for each rollback. */
 final class Rollback {
     /** Stops the passes if keys return a different hash code each time. */
-    private static final int MOST_PASSES = 100;
+    private static final int MAX_PASSES = 100;
 
     private List<GraphSnapshot> snapshots = List.of();
     private List<RestoreFailure> damages = List.of();
@@ -88,7 +88,7 @@ final class Rollback {
             restoreAgain();
         }
         boolean any = !snapshots.isEmpty();
-        for (int pass = 0; any && pass < MOST_PASSES; pass++) {
+        for (int pass = 0; any && pass < MAX_PASSES; pass++) {
             any = false;
             for (GraphSnapshot each : snapshots) {
                 any |= each.settle();

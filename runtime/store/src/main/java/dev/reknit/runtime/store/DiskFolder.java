@@ -34,7 +34,7 @@ public final class DiskFolder implements Folder {
 
     private final Path path;
     private final FolderLock lock;
-    private final AtomicBoolean toldOfWeaker = new AtomicBoolean();
+    private final AtomicBoolean reportedWeakSync = new AtomicBoolean();
 
     private DiskFolder(Path path, FolderLock lock) {
         this.path = path;
@@ -173,7 +173,7 @@ public final class DiskFolder implements Folder {
             checkStillOurs();
             return forced;
         });
-        if (!done && !toldOfWeaker.getAndSet(true)) {
+        if (!done && !reportedWeakSync.getAndSet(true)) {
             Environment.current().publish(StoreCode.DIRECTORY_FSYNC_UNSUPPORTED.at(this));
         }
     }

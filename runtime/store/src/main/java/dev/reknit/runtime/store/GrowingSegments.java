@@ -89,11 +89,11 @@ final class GrowingSegments {
         int usual = SMALLEST << Math.min(DOUBLINGS, firsts.size() / 4);
         int bytes = Math.min(settings.segmentBytes(), Math.max(usual, FileHeader.BYTES + needed));
         FileHeader header = secrets.header(FileHeader.Kind.SEGMENT, id, written + 1, bytes);
-        Segments.deleteUnborn(folder);
-        DataFile file = folder.create(Segments.UNBORN);
+        Segments.deleteTemporary(folder);
+        DataFile file = folder.create(Segments.TEMPORARY);
         file.write(bytes - 1, ByteBuffer.allocate(1));
         file.write(0, header.bytes());
-        folder.rename(Segments.UNBORN, header.file());
+        folder.rename(Segments.TEMPORARY, header.file());
         firsts.add(header.number());
         return new Segment(header, file, FileHeader.BYTES, secrets.cipher(header), new SegmentOffsets(header.number()));
     }

@@ -70,9 +70,9 @@ final class KeyChange {
 
     private static void replace(Folder folder, FileHeader header, StoreEncryption secrets) throws IOException {
         FileHeader next = secrets.withCurrentKey(header);
-        SegmentErasure.deleteUnborn(folder);
+        SegmentErasure.deleteTemporary(folder);
         try (DataFile from = folder.open(header.file());
-                DataFile to = folder.create(SegmentErasure.UNBORN)) {
+                DataFile to = folder.create(SegmentErasure.TEMPORARY)) {
             to.write(0, next.bytes());
             long first = header.kind() == FileHeader.Kind.SEGMENT ? header.number() : 1;
             Frames frames = new Frames(from, from.size(), header.id(), first);
@@ -86,7 +86,7 @@ final class KeyChange {
         } catch (GeneralSecurityException e) {
             throw new IOException(header.file() + " cannot be decrypted", e);
         }
-        folder.rename(SegmentErasure.UNBORN, header.file());
+        folder.rename(SegmentErasure.TEMPORARY, header.file());
         folder.sync();
     }
 

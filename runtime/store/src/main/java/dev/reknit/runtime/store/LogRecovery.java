@@ -59,8 +59,8 @@ final class LogRecovery {
      * @param from the first record that must exist; 0 for wherever the journal begins
      */
     Recovered recover(long from, Reading reading) throws IOException {
-        Segments.deleteUnborn(folder);
-        SegmentErasure.deleteUnborn(folder);
+        Segments.deleteTemporary(folder);
+        SegmentErasure.deleteTemporary(folder);
         List<Long> firsts = Segments.in(folder);
         if (firsts.isEmpty()) {
             check(

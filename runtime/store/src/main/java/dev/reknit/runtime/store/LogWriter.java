@@ -170,13 +170,13 @@ final class LogWriter implements Runnable {
             String full = segment.name();
             prepared = prepare().whenComplete((file, failure) -> {
                 if (failure != null) {
-                    tellOfFailedPreparation(full, failure);
+                    reportFailedPreparation(full, failure);
                 }
             });
         }
     }
 
-    private void tellOfFailedPreparation(String full, Throwable failure) {
+    private void reportFailedPreparation(String full, Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         environment.publish(StoreCode.JOURNAL_PREALLOCATION_FAILED.at(folder, full, Advice.on(cause), cause));
     }
@@ -214,7 +214,7 @@ final class LogWriter implements Runnable {
                 throw e;
             }
         }
-        Segments.deleteUnborn(folder);
+        Segments.deleteTemporary(folder);
         return ready(prepare());
     }
 

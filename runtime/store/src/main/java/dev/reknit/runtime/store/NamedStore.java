@@ -48,7 +48,7 @@ final class NamedStore extends ForwardingStore {
     }
 
     /** Applies the failure policy if the store had already failed when it was opened. */
-    void tellIfEnded() {
+    void reportIfFailed() {
         StoreFailedException failure = store.failure();
         if (failure != null) {
             ended(failure);

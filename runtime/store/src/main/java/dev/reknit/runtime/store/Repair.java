@@ -193,7 +193,7 @@ public final class Repair {
         switch (step.kind()) {
             case NOTHING -> {}
             case CUT_OFF -> cutOff(step.useless().get(0));
-            case BEGIN_ANEW -> begin(step.useless(), step.first());
+            case START_OVER -> begin(step.useless(), step.first());
             case SET_ASIDE -> {
                 for (SegmentScan each : step.useless()) {
                     setAside(each.name());
@@ -214,7 +214,7 @@ public final class Repair {
                 copy(file, unused(name + ASIDE));
             }
         }
-        Segments.deleteUnborn(folder);
+        Segments.deleteTemporary(folder);
         FileHeader header = header(useless, next);
         Segments.publish(folder, Segments.prepare(folder, (int) header.extent()), header, null)
                 .close();

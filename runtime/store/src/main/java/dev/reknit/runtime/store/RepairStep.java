@@ -18,7 +18,7 @@ record RepairStep(Kind kind, List<SegmentScan> behind, List<SegmentScan> useless
         /** Truncates the damaged segment after its last valid record. */
         CUT_OFF,
         /** Replaces the segments with a new one, because a position that a snapshot covers must not be reused. */
-        BEGIN_ANEW,
+        START_OVER,
         SET_ASIDE
     }
 
@@ -37,7 +37,7 @@ record RepairStep(Kind kind, List<SegmentScan> behind, List<SegmentScan> useless
         if (damaged == segments.size()) {
             return last >= reach
                     ? new RepairStep(Kind.NOTHING, List.of(), List.of(), first, last)
-                    : new RepairStep(Kind.BEGIN_ANEW, List.of(), segments, reach + 1, reach);
+                    : new RepairStep(Kind.START_OVER, List.of(), segments, reach + 1, reach);
         }
         int whole = wholeFrom(segments);
         if (whole < segments.size() && segments.get(whole).first() <= reach + 1) {
@@ -69,7 +69,7 @@ record RepairStep(Kind kind, List<SegmentScan> behind, List<SegmentScan> useless
         }
         if (cut.next() <= reach || damaged == 0) {
             long next = Math.max(cut.next(), reach + 1);
-            return new RepairStep(Kind.BEGIN_ANEW, behind, segments.subList(0, damaged + 1), next, next - 1);
+            return new RepairStep(Kind.START_OVER, behind, segments.subList(0, damaged + 1), next, next - 1);
         }
         return new RepairStep(Kind.SET_ASIDE, behind, List.of(cut), first, cut.first() - 1);
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentErasure {
     /** The temporary name of the new segment. */
-    static final String UNBORN = "segment.tmp";
+    static final String TEMPORARY = "segment.tmp";
 
     private static final int CHUNK = 1 << 20;
 
@@ -64,16 +64,16 @@ final class SegmentErasure {
         }
     }
 
-    static void deleteUnborn(Folder folder) throws IOException {
-        if (folder.list().contains(UNBORN)) {
-            folder.delete(UNBORN);
+    static void deleteTemporary(Folder folder) throws IOException {
+        if (folder.list().contains(TEMPORARY)) {
+            folder.delete(TEMPORARY);
         }
     }
 
     private void replace(DataFile file, @Nullable FolderAccess readers) throws IOException {
-        deleteUnborn(folder);
+        deleteTemporary(folder);
         out = ByteBuffer.allocate((int) Math.min(CHUNK, header.extent()));
-        try (DataFile made = folder.create(UNBORN)) {
+        try (DataFile made = folder.create(TEMPORARY)) {
             made.write(0, header.bytes());
             written = FileHeader.BYTES;
             boolean unused = go(file, made);
@@ -82,9 +82,9 @@ final class SegmentErasure {
             made.force();
         }
         if (readers == null) {
-            folder.rename(UNBORN, header.file());
+            folder.rename(TEMPORARY, header.file());
         } else {
-            readers.replaceSegment(header.number(), () -> folder.rename(UNBORN, header.file()));
+            readers.replaceSegment(header.number(), () -> folder.rename(TEMPORARY, header.file()));
         }
         folder.sync();
     }

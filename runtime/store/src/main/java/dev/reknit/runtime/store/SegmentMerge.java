@@ -98,15 +98,15 @@ final class SegmentMerge implements AutoCloseable {
             bytes += each.bytes - Frame.HEADER;
         }
         FileHeader written = header.with(Math.max(header.extent(), bytes));
-        SegmentErasure.deleteUnborn(folder);
-        try (DataFile to = folder.create(SegmentErasure.UNBORN)) {
+        SegmentErasure.deleteTemporary(folder);
+        try (DataFile to = folder.create(SegmentErasure.TEMPORARY)) {
             to.write(0, written.bytes());
             writeRecords(to, last);
             Segments.zero(to, bytes, written.extent());
             to.force();
         }
         close();
-        folder.rename(SegmentErasure.UNBORN, header.file());
+        folder.rename(SegmentErasure.TEMPORARY, header.file());
         folder.sync();
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Names and creates segment files. */
 final class Segments {
     /** The temporary name of a segment while it is prepared. */
-    static final String UNBORN = "next.tmp";
+    static final String TEMPORARY = "next.tmp";
 
     private static final String SUFFIX = ".log";
     private static final int DIGITS = 20;
@@ -58,7 +58,7 @@ final class Segments {
      * disk may be full.
      */
     static DataFile prepare(Folder folder, int bytes) throws IOException {
-        DataFile file = folder.create(UNBORN);
+        DataFile file = folder.create(TEMPORARY);
         try {
             return orClose(file, () -> {
                 zero(file, 0, bytes);
@@ -67,7 +67,7 @@ final class Segments {
             });
         } catch (IOException | RuntimeException | Error e) {
             try {
-                folder.delete(UNBORN);
+                folder.delete(TEMPORARY);
             } catch (IOException | RuntimeException alsoFailed) {
                 e.addSuppressed(alsoFailed);
             }
@@ -90,9 +90,9 @@ final class Segments {
     }
 
     /** Deletes a prepared file that never became a segment. */
-    static void deleteUnborn(Folder folder) throws IOException {
-        if (folder.list().contains(UNBORN)) {
-            folder.delete(UNBORN);
+    static void deleteTemporary(Folder folder) throws IOException {
+        if (folder.list().contains(TEMPORARY)) {
+            folder.delete(TEMPORARY);
         }
     }
 
@@ -113,7 +113,7 @@ final class Segments {
         return orClose(prepared, () -> {
             prepared.write(0, header.bytes());
             prepared.force();
-            folder.rename(UNBORN, header.file());
+            folder.rename(TEMPORARY, header.file());
             folder.sync();
             return new Segment(header, prepared, FileHeader.BYTES, cipher, new SegmentOffsets(header.number()));
         });

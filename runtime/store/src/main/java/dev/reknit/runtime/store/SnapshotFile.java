@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes, reads and checks the file of one snapshot. */
 final class SnapshotFile {
     /** The temporary name of a snapshot until it is durable. */
-    static final String UNBORN = "snapshot.tmp";
+    static final String TEMPORARY = "snapshot.tmp";
 
     /** Usually enough for the first record. */
     private static final int HEAD_BYTES = 4 << 10;
@@ -34,7 +34,7 @@ final class SnapshotFile {
             }
         }
         Snapshot snapshot = Snapshot.of(header, bytes);
-        folder.rename(UNBORN, snapshot.file());
+        folder.rename(TEMPORARY, snapshot.file());
         try {
             folder.sync();
         } catch (IOException unsynced) {
@@ -59,25 +59,25 @@ final class SnapshotFile {
     /** Creates the temporary file, and replaces one that an earlier failure left behind. */
     private static DataFile create(Folder folder) throws IOException {
         try {
-            return folder.create(UNBORN);
+            return folder.create(TEMPORARY);
         } catch (FileAlreadyExistsException left) {
-            folder.delete(UNBORN);
-            return folder.create(UNBORN);
+            folder.delete(TEMPORARY);
+            return folder.create(TEMPORARY);
         }
     }
 
     /** Deletes the temporary file after a failure, since the disk may be full. */
     private static void discard(Folder folder) {
         try {
-            deleteUnborn(folder);
+            deleteTemporary(folder);
         } catch (IOException e) {
-            Environment.current().publish(StoreCode.SNAPSHOT_CLEANUP_FAILED.at(folder, UNBORN, e));
+            Environment.current().publish(StoreCode.SNAPSHOT_CLEANUP_FAILED.at(folder, TEMPORARY, e));
         }
     }
 
-    static void deleteUnborn(Folder folder) throws IOException {
-        if (folder.list().contains(UNBORN)) {
-            folder.delete(UNBORN);
+    static void deleteTemporary(Folder folder) throws IOException {
+        if (folder.list().contains(TEMPORARY)) {
+            folder.delete(TEMPORARY);
         }
     }
 

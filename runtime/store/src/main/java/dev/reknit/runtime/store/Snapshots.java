@@ -45,7 +45,7 @@ public final class Snapshots {
 
     static Snapshots open(Folder folder, SnapshotForm form) {
         try {
-            SnapshotFile.deleteUnborn(folder);
+            SnapshotFile.deleteTemporary(folder);
             folder.sync(); // A snapshot may be there only because the machine has not gone down yet.
             List<Long> numbers = numbers(folder);
             return new Snapshots(folder, form, numbers.isEmpty() ? 0 : numbers.get(numbers.size() - 1));

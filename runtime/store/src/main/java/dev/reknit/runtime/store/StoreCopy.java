@@ -25,7 +25,7 @@ public final class StoreCopy {
     private static final int CHUNK = 1 << 20;
 
     /** Each pass copies only new data; the last one has to end before the store's next checkpoint. */
-    private static final int MOST_PASSES = 500;
+    private static final int MAX_PASSES = 500;
 
     /** A write in progress may look like damage; real damage is the same in each scan. */
     private static final int LOOKS = 5;
@@ -62,7 +62,7 @@ public final class StoreCopy {
             StoreCopy copy = new StoreCopy(from, to);
             int passes = 1;
             while (!copy.pass()) {
-                if (++passes > MOST_PASSES) {
+                if (++passes > MAX_PASSES) {
                     throw new StoreException(
                             "Cannot copy the store in " + from
                                     + ": its checkpoints are replaced faster than they can be copied. Try again"

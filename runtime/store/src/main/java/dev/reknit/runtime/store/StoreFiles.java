@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreFiles {
     /** Each pass copies only new data; the last one must finish before the store's next checkpoint. */
-    private static final int MOST_PASSES = 500;
+    private static final int MAX_PASSES = 500;
 
     private StoreFiles() {}
 
@@ -53,7 +53,7 @@ public final class StoreFiles {
      */
     public static List<Part> read(Folder folder, Taker taker) throws IOException {
         Map<String, Part> taken = new HashMap<>();
-        for (int pass = 0; pass < MOST_PASSES; pass++) {
+        for (int pass = 0; pass < MAX_PASSES; pass++) {
             List<Part> parts = pass(folder, taken, taker);
             if (parts != null) {
                 return parts;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreView implements Store {
     /** How often opening is retried when a file vanishes. */
-    private static final int PATIENCE = 10;
+    private static final int MAX_ATTEMPTS = 10;
 
     private final Folder folder;
     private final StoreEncryption secrets;
@@ -96,7 +96,7 @@ public final class StoreView implements Store {
 
     /** Segments may be pruned by another process meanwhile. */
     private static List<SegmentScan> scans(Folder folder) throws IOException {
-        for (int i = 0; i < PATIENCE; i++) {
+        for (int i = 0; i < MAX_ATTEMPTS; i++) {
             try {
                 return Verification.scans(folder, Reading.NOTHING);
             } catch (NoSuchFileException pruned) {

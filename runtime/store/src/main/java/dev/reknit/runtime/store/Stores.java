@@ -319,7 +319,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
                 throw why;
             }
             NamedStore readable = new NamedStore(name, provider.openToRead(settings, why), onFailure, environment);
-            readable.tellIfEnded();
+            readable.reportIfFailed();
             return readable;
         }
     }

@@ -18,7 +18,7 @@ public final class UnfinishedRestore implements Folder {
     static final long MAGIC = 0x524B4E4954525354L;
 
     private static final String MARK = Segments.name(0);
-    private static final String UNBORN = "restore.tmp";
+    private static final String TEMPORARY = "restore.tmp";
 
     private final Folder folder;
 
@@ -54,11 +54,11 @@ public final class UnfinishedRestore implements Folder {
         if (!names.contains(MARK)) {
             CopyId.keep(folder);
         }
-        if (names.contains(UNBORN)) {
-            folder.delete(UNBORN);
+        if (names.contains(TEMPORARY)) {
+            folder.delete(TEMPORARY);
         }
         byte[] text = note.getBytes(StandardCharsets.UTF_8);
-        try (DataFile file = folder.create(UNBORN)) {
+        try (DataFile file = folder.create(TEMPORARY)) {
             file.write(
                     0,
                     ByteBuffer.allocate(Long.BYTES + text.length)
@@ -67,7 +67,7 @@ public final class UnfinishedRestore implements Folder {
                             .flip());
             file.force();
         }
-        folder.rename(UNBORN, MARK);
+        folder.rename(TEMPORARY, MARK);
         folder.sync();
     }
 
@@ -95,7 +95,7 @@ public final class UnfinishedRestore implements Folder {
     @Override
     public List<String> list() throws IOException {
         List<String> names = new ArrayList<>(folder.list());
-        names.removeAll(List.of(MARK, UNBORN));
+        names.removeAll(List.of(MARK, TEMPORARY));
         return names;
     }
 

@@ -112,7 +112,7 @@ class FlippedBytesTest {
             store.writeSnapshot(4, output -> output.add(1, buffer -> buffer.put(bytes("again ".repeat(20)))));
         }
         Map<String, byte[]> files = disk.files();
-        files.remove(Segments.UNBORN);
+        files.remove(Segments.TEMPORARY);
         List<String> whole = all(disk(files));
         int refused = 0;
         for (String file : files.keySet()) {
@@ -190,7 +190,7 @@ class FlippedBytesTest {
         Map<String, byte[]> files = disk.files();
         log.close();
         Map<String, byte[]> kept = closed ? disk.files() : files;
-        kept.remove(Segments.UNBORN);
+        kept.remove(Segments.TEMPORARY);
         return kept;
     }
 

@@ -50,7 +50,7 @@ class FullDiskTest {
         disk.failAt(disk.operations() + 2, fault);
         attempt.run();
         assertThat(disk.isStruck()).isTrue();
-        assertThat(disk.files()).as("room that is given back").doesNotContainKey(Segments.UNBORN);
+        assertThat(disk.files()).as("room that is given back").doesNotContainKey(Segments.TEMPORARY);
     }
 
     @ParameterizedTest
@@ -79,7 +79,7 @@ class FullDiskTest {
         assertThatThrownBy(() -> append(log, 20))
                 .isInstanceOf(StoreFailedException.class)
                 .hasMessageContaining("failed: No space left on device. Free some space there. ");
-        assertThat(disk.files()).doesNotContainKey(Segments.UNBORN);
+        assertThat(disk.files()).doesNotContainKey(Segments.TEMPORARY);
         log.close();
     }
 }

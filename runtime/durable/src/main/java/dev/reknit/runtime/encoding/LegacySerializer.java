@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * Reads JDK values in the encoding of an earlier version. The decoded value is written back in the current encoding, so
  * an incremental checkpoint cannot build on a checkpoint that uses this serializer.
  */
-final class Former extends Serializer {
-    private static final Map<String, Former> ALL = new HashMap<>();
+final class LegacySerializer extends Serializer {
+    private static final Map<String, LegacySerializer> ALL = new HashMap<>();
 
     static {
         text(BigInteger.class, "text", BigInteger::new);
         text(BigDecimal.class, "text", BigDecimal::new);
-        text(YearMonth.class, "text", Former::yearMonth);
+        text(YearMonth.class, "text", LegacySerializer::yearMonth);
         text(ZonedDateTime.class, "text", ZonedDateTime::parse);
         text(Locale.class, "tag", Locale::forLanguageTag);
         for (Serializer each : ImmutableCollectionSerializers.FORMER) {
@@ -31,7 +31,7 @@ final class Former extends Serializer {
 
     private final Function<StateReader, ?> make;
 
-    private Former(Serializer today, Shape shape, Function<StateReader, ?> make) {
+    private LegacySerializer(Serializer today, Shape shape, Function<StateReader, ?> make) {
         super(today.type(), List.of(shape), today.descriptor());
         this.make = make;
     }
@@ -50,12 +50,12 @@ final class Former extends Serializer {
         if (today == null) {
             throw new AssertionError(shape.name());
         }
-        ALL.put(shape.name(), new Former(today, shape, make));
+        ALL.put(shape.name(), new LegacySerializer(today, shape, make));
     }
 
     /** Returns the legacy serializer that matches a stored descriptor, or null if there is none. */
     static @Nullable Serializer of(Descriptor then) {
-        Former serializer = ALL.get(then.name());
+        LegacySerializer serializer = ALL.get(then.name());
         return serializer != null && serializer.shapes().equals(then.levels()) ? serializer : null;
     }
 

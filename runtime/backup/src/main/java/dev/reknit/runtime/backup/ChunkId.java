@@ -6,7 +6,7 @@ import java.security.NoSuchAlgorithmException;
 import org.jspecify.annotations.Nullable;
 
 /** The identity of a chunk: the SHA-256 of its bytes. */
-record PieceId(long a, long b, long c, long d) {
+record ChunkId(long a, long b, long c, long d) {
     static final int BYTES = 32;
 
     private static final ThreadLocal<MessageDigest> DIGEST = ThreadLocal.withInitial(() -> {
@@ -17,14 +17,14 @@ record PieceId(long a, long b, long c, long d) {
         }
     });
 
-    static PieceId of(ByteBuffer piece) {
+    static ChunkId of(ByteBuffer piece) {
         MessageDigest digest = DIGEST.get();
         digest.update(piece.duplicate());
         return read(ByteBuffer.wrap(digest.digest()));
     }
 
-    static PieceId read(ByteBuffer from) {
-        return new PieceId(from.getLong(), from.getLong(), from.getLong(), from.getLong());
+    static ChunkId read(ByteBuffer from) {
+        return new ChunkId(from.getLong(), from.getLong(), from.getLong(), from.getLong());
     }
 
     void write(ByteBuffer into) {
@@ -36,7 +36,7 @@ record PieceId(long a, long b, long c, long d) {
      */
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof PieceId id && a == id.a && b == id.b && c == id.c && d == id.d;
+        return other instanceof ChunkId id && a == id.a && b == id.b && c == id.c && d == id.d;
     }
 
     /** The bytes of a SHA-256 are already uniformly distributed. */

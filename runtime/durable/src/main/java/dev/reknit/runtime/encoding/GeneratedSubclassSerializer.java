@@ -8,11 +8,11 @@ import dev.reknit.runtime.state.Tracked;
  * restored as the woven class, without the container's fields. Any other instance is rejected: it could not be
  * recreated, and may be only a proxy for the object that has the state.
  */
-final class MadeSerializer extends Serializer {
+final class GeneratedSubclassSerializer extends Serializer {
     private final Serializer woven;
     private final RefusedSerializer refused;
 
-    MadeSerializer(Class<?> type, Serializer woven) {
+    GeneratedSubclassSerializer(Class<?> type, Serializer woven) {
         super(type, woven.shapes(), woven.descriptor());
         this.woven = woven;
         this.refused = new RefusedSerializer(
@@ -24,7 +24,7 @@ final class MadeSerializer extends Serializer {
     /** Returns the serializer that restores state into an existing object. */
     static Serializer ofThere(Object there) {
         Serializer serializer = Serializers.of(there.getClass());
-        return serializer instanceof MadeSerializer made && isDurable(there) ? made.woven : serializer;
+        return serializer instanceof GeneratedSubclassSerializer made && isDurable(there) ? made.woven : serializer;
     }
 
     private static boolean isDurable(Object object) {

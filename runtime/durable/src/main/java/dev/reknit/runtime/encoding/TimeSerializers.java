@@ -20,7 +20,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** The serializers of the values of {@code java.time}. */
-final class Times {
+final class TimeSerializers {
     static final Map<Class<?>, Serializer> ALL = new HashMap<>();
 
     static {
@@ -57,7 +57,7 @@ final class Times {
                 "=nanos J",
                 (value, to) -> to.putLong(value.toNanoOfDay()),
                 from -> LocalTime.ofNanoOfDay(from.takeLong()));
-        add(LocalDateTime.class, "=day J\n=nanos J", Times::putLocal, Times::takeLocal);
+        add(LocalDateTime.class, "=day J\n=nanos J", TimeSerializers::putLocal, TimeSerializers::takeLocal);
         add(
                 YearMonth.class,
                 "=year I\n=month I",
@@ -85,7 +85,7 @@ final class Times {
                 });
     }
 
-    private Times() {}
+    private TimeSerializers() {}
 
     private static void putLocal(LocalDateTime value, StateWriter to) {
         to.putLong(value.toLocalDate().toEpochDay());

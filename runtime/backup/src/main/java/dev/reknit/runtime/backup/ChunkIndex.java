@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * its own and never rests on unencrypted data. An instance is the view for one key. One thread changes it; others may
  * read.
  */
-final class PieceIndex {
+final class ChunkIndex {
     /** The size of an entry in a pack's index record: the id, the offset, the stored size and the original length. */
-    static final int ENTRY = PieceId.BYTES + 3 * Integer.BYTES;
+    static final int ENTRY = ChunkId.BYTES + 3 * Integer.BYTES;
 
     private final Packs shared;
     private final String key;
-    private final Map<PieceId, Place> places;
+    private final Map<ChunkId, Place> places;
 
     /**
      * The place of a chunk.
@@ -41,8 +41,8 @@ final class PieceIndex {
 
     /** The state that the views share. */
     private static final class Packs {
-        final Map<String, Map<PieceId, Place>> byKey = new ConcurrentHashMap<>();
-        final Map<Place, PieceId> superseded = new ConcurrentHashMap<>();
+        final Map<String, Map<ChunkId, Place>> byKey = new ConcurrentHashMap<>();
+        final Map<Place, ChunkId> superseded = new ConcurrentHashMap<>();
         final Map<Long, String> keyIds = new ConcurrentSkipListMap<>();
         final Map<Long, String> damage = new ConcurrentSkipListMap<>();
         final Map<String, RuntimeException> lackingKeys = new ConcurrentHashMap<>();
@@ -51,15 +51,15 @@ final class PieceIndex {
         boolean isWritten;
     }
 
-    private PieceIndex(Packs shared, String key) {
+    private ChunkIndex(Packs shared, String key) {
         this.shared = shared;
         this.key = key;
         places = shared.byKey.computeIfAbsent(key, any -> new ConcurrentHashMap<>());
     }
 
     /** Reads the index of each pack. A damaged pack is left out, so that the next backup stores its chunks again. */
-    static PieceIndex of(Folder folder, @Nullable KeyProvider keys) throws IOException {
-        PieceIndex index = new PieceIndex(new Packs(), RepositoryKeys.current(keys));
+    static ChunkIndex of(Folder folder, @Nullable KeyProvider keys) throws IOException {
+        ChunkIndex index = new ChunkIndex(new Packs(), RepositoryKeys.current(keys));
         index.refresh(folder, keys);
         return index;
     }
@@ -105,7 +105,7 @@ final class PieceIndex {
      */
     private void addAll(long pack, ByteBuffer entries) {
         while (entries.remaining() >= ENTRY) {
-            PieceId id = PieceId.read(entries);
+            ChunkId id = ChunkId.read(entries);
             places.merge(id, new Place(pack, entries.getInt(), entries.getInt(), entries.getInt()), (one, other) -> {
                 shared.superseded.put(one.pack > other.pack ? other : one, id);
                 return one.pack > other.pack ? one : other;
@@ -114,14 +114,14 @@ final class PieceIndex {
     }
 
     /** Returns the earlier copies of the chunks that are stored more than once under this key. */
-    List<Map.Entry<Place, PieceId>> superseded() {
+    List<Map.Entry<Place, ChunkId>> superseded() {
         return shared.superseded.entrySet().stream()
                 .filter(each -> key.equals(shared.keyIds.get(each.getKey().pack)))
                 .toList();
     }
 
-    PieceIndex under(String otherKey) {
-        return new PieceIndex(shared, otherKey);
+    ChunkIndex under(String otherKey) {
+        return new ChunkIndex(shared, otherKey);
     }
 
     String key() {
@@ -150,17 +150,17 @@ final class PieceIndex {
         return shared.damage;
     }
 
-    boolean hasAll(List<PieceId> ids) {
+    boolean hasAll(List<ChunkId> ids) {
         return places.keySet().containsAll(ids);
     }
 
-    boolean has(PieceId id) {
+    boolean has(ChunkId id) {
         return places.containsKey(id);
     }
 
     /** Falls back to other keys: backups that predate ids share chunks across keys. */
     @Nullable
-    Place place(PieceId id) {
+    Place place(ChunkId id) {
         Place own = places.get(id);
         return own != null
                 ? own
@@ -171,15 +171,15 @@ final class PieceIndex {
                         .orElse(null);
     }
 
-    void put(PieceId id, Place place) {
+    void put(ChunkId id, Place place) {
         places.put(id, place);
     }
 
-    void remove(PieceId id) {
+    void remove(ChunkId id) {
         places.remove(id);
     }
 
-    Map<PieceId, Place> all() {
+    Map<ChunkId, Place> all() {
         return places;
     }
 

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The serializers of the JDK classes that hold one or two values. */
-final class Holders {
+final class HolderSerializers {
     static final Map<Class<?>, Serializer> ALL = new HashMap<>();
 
     private static final String ENTRY = "=key Ljava/lang/Object;\n=value Ljava/lang/Object;";
@@ -68,7 +68,7 @@ final class Holders {
             it.reset();
             it.add(from.takeLong());
         });
-        Holders.<AtomicReference<@Nullable Object>>addRaw(
+        HolderSerializers.<AtomicReference<@Nullable Object>>addRaw(
                 AtomicReference.class,
                 "~value Ljava/lang/Object;",
                 (it, to) -> to.putReference(it.get()),
@@ -87,21 +87,25 @@ final class Holders {
                 (it, from) -> new RandomPosition(from.takeLong(), from.takeBoolean(), from.takeInt()).set(it));
         ALL.put(TrackedBitSet.class, BitSetSerializer.ONLY);
         ALL.put(BitSet.class, BitSetSerializer.ONLY);
-        Holders.<Optional<?>>fixed(
+        HolderSerializers.<Optional<?>>fixed(
                 Optional.class,
                 "java.util.Optional",
                 "=value Ljava/lang/Object;",
                 (it, to) -> to.putReference(it.orElse(null)),
                 from -> Optional.ofNullable(from.takeReference()));
-        Holders.<Map.Entry<?, ?>>fixed(
+        HolderSerializers.<Map.Entry<?, ?>>fixed(
                 AbstractMap.SimpleImmutableEntry.class,
                 "java.util.AbstractMap.SimpleImmutableEntry",
                 ENTRY,
                 (it, to) -> putEntry(it, to),
                 from -> new AbstractMap.SimpleImmutableEntry<>(from.takeReference(), from.takeReference()));
-        Holders.<Map.Entry<?, ?>>fixed(
-                Map.entry(1, 1).getClass(), "java.util.Map.entry", ENTRY, (it, to) -> putEntry(it, to), Holders::entry);
-        Holders.<Map<Boolean, ?>>fixed(
+        HolderSerializers.<Map.Entry<?, ?>>fixed(
+                Map.entry(1, 1).getClass(),
+                "java.util.Map.entry",
+                ENTRY,
+                (it, to) -> putEntry(it, to),
+                HolderSerializers::entry);
+        HolderSerializers.<Map<Boolean, ?>>fixed(
                 partition(null, null).getClass(),
                 "java.util.stream.Collectors.partitioningBy",
                 "=forFalse Ljava/lang/Object;\n=forTrue Ljava/lang/Object;",
@@ -121,7 +125,7 @@ final class Holders {
                         (it, from) -> it.setValue(from.takeReference())));
     }
 
-    private Holders() {}
+    private HolderSerializers() {}
 
     /** Only a collector can create this map class. It requests the container for {@code true} first. */
     private static Map<Boolean, @Nullable Object> partition(@Nullable Object forFalse, @Nullable Object forTrue) {

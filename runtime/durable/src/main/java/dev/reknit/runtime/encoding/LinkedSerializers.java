@@ -19,7 +19,7 @@ import java.util.Map;
  * not exist in older versions, so each has a second tracked subclass that only Java 21 and later can load. Recovery
  * creates the newest available subclass, which works with code compiled for either version.
  */
-final class Linked {
+final class LinkedSerializers {
     static final Map<Class<?>, Serializer> ALL = new HashMap<>();
 
     static final int JAVA_WITH_SEQUENCED = 21;
@@ -45,7 +45,7 @@ final class Linked {
                         true));
     }
 
-    private Linked() {}
+    private LinkedSerializers() {}
 
     private static void add(Class<?> type, Class<?> tracked, Serializer serializer) {
         ALL.put(type, serializer);

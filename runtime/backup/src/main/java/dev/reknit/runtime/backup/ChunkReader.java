@@ -18,19 +18,19 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads chunks, and checks each against its hash. Not thread-safe. */
-final class PieceReader implements AutoCloseable {
-    private static final int MOST_OPEN = 16;
+final class ChunkReader implements AutoCloseable {
+    private static final int MAX_OPEN = 16;
 
-    private final PieceIndex index;
+    private final ChunkIndex index;
     private final Folder folder;
     private final @Nullable KeyProvider keys;
 
     /** The packs that were read last. */
-    private final Map<Long, BackupFileReader> open = new LinkedHashMap<>(MOST_OPEN, 0.75F, true);
+    private final Map<Long, BackupFileReader> open = new LinkedHashMap<>(MAX_OPEN, 0.75F, true);
 
     private LongConsumer onRead = bytes -> {};
 
-    PieceReader(PieceIndex index, Folder folder, @Nullable KeyProvider keys) {
+    ChunkReader(ChunkIndex index, Folder folder, @Nullable KeyProvider keys) {
         this.index = index;
         this.folder = folder;
         this.keys = keys;
@@ -42,7 +42,7 @@ final class PieceReader implements AutoCloseable {
      * @return valid until the next read
      * @throws StoreException if it is damaged or missing
      */
-    ByteBuffer read(PieceId id) throws IOException {
+    ByteBuffer read(ChunkId id) throws IOException {
         while (true) {
             try {
                 ByteBuffer piece = readOnce(id);
@@ -63,7 +63,7 @@ final class PieceReader implements AutoCloseable {
     }
 
     /** Returns a copy of a chunk. */
-    byte[] bytes(PieceId id) throws IOException {
+    byte[] bytes(ChunkId id) throws IOException {
         ByteBuffer piece = read(id);
         byte[] bytes = new byte[piece.remaining()];
         piece.get(bytes);
@@ -80,14 +80,14 @@ final class PieceReader implements AutoCloseable {
         return folder instanceof RemoteFolder;
     }
 
-    PieceIndex index() {
+    ChunkIndex index() {
         return index;
     }
 
-    private ByteBuffer readOnce(PieceId id) throws IOException {
-        PieceIndex.Place place = checkIsThere(id);
+    private ByteBuffer readOnce(ChunkId id) throws IOException {
+        ChunkIndex.Place place = checkIsThere(id);
         ByteBuffer piece = pack(place.pack()).read(place.offset(), place.stored());
-        if (!PieceId.of(piece).equals(id)) {
+        if (!ChunkId.of(piece).equals(id)) {
             throw new StoreException(
                     "The backups in " + folder + " are damaged: " + BackupFile.PACK.name(place.pack()) + ", at byte "
                             + place.offset() + ": the chunk does not match its hash",
@@ -102,8 +102,8 @@ final class PieceReader implements AutoCloseable {
     }
 
     /** Returns the place of a chunk; throws a {@link StoreException} if it is missing. */
-    PieceIndex.Place checkIsThere(PieceId id) {
-        PieceIndex.Place place = index.place(id);
+    ChunkIndex.Place checkIsThere(ChunkId id) {
+        ChunkIndex.Place place = index.place(id);
         if (place == null) {
             index.lackingKeys().values().stream().findFirst().ifPresent(lacking -> {
                 throw new StoreException(
@@ -118,8 +118,8 @@ final class PieceReader implements AutoCloseable {
     }
 
     /** Returns the length of a chunk; 0 if it is missing. */
-    int length(PieceId id) {
-        PieceIndex.Place place = index.place(id);
+    int length(ChunkId id) {
+        ChunkIndex.Place place = index.place(id);
         return place == null ? 0 : place.length();
     }
 
@@ -128,7 +128,7 @@ final class PieceReader implements AutoCloseable {
         if (known != null) {
             return known;
         }
-        if (open.size() >= MOST_OPEN) {
+        if (open.size() >= MAX_OPEN) {
             Iterator<BackupFileReader> oldest = open.values().iterator();
             oldest.next().close();
             oldest.remove();
