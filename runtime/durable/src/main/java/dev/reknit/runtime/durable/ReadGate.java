@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>An object that moves between the processes of a shared store is reacquired in the same way, and stays until the
- * method returns.
+ * <p>An object of a shared store is brought up to date in the same way, and is not reloaded until the method
+ * returns.
  *
  * <p>Safe for use by several threads.
  *

@@ -60,12 +60,12 @@ public final class InstanceLock extends ReentrantLock {
      */
     private transient volatile @Nullable HeldLocks holder;
 
-    /** Null unless the object moves between processes. Set before other threads know the object. */
+    /** Null unless several processes share the object. Set before other threads know the object. */
     private transient @Nullable Residence residence;
 
     private InstanceLock() {}
 
-    /** Returns null unless the object moves between processes. */
+    /** Returns null unless several processes share the object. */
     public @Nullable Residence residence() {
         return residence;
     }

@@ -299,7 +299,7 @@ public final class ObjectContext {
         provisional = true;
     }
 
-    /** Returns whether the object moves between the processes of a shared store. */
+    /** Returns whether the object is a {@link MovableObject}. */
     public boolean isMovable() {
         return lock.residence() != null;
     }

@@ -41,7 +41,7 @@ public final class Activation {
         return CURRENT.get() != null;
     }
 
-    /** Returns whether the object that this thread constructs may move between the processes of a shared store. */
+    /** Returns whether the object that this thread constructs is one that every process of a shared store may copy. */
     public static boolean isMovable(Identity identity) {
         Activation current = of(identity);
         return current != null && current.movable;

@@ -54,7 +54,7 @@ public final class ObjectOrigin {
         return durable.context().reloads();
     }
 
-    /** Continues the origin of the same Java object before it was handed over. */
+    /** Continues the origin of the same Java object before it was reloaded. */
     public void succeed(ObjectOrigin earlier) {
         if (earlier.isObtainedByKey()) {
             durable.context().obtainedByKey();

@@ -9,7 +9,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.stream.Stream;
 
-/** Makes sure that every method which can reach the state of a movable object reacquires it first. */
+/** Makes sure that every method which can reach the state of a movable object brings it up to date first. */
 final class MovableClasses {
     private static final ClassValue<Boolean> GUARDED = new ClassValue<>() {
         @Override
@@ -19,7 +19,7 @@ final class MovableClasses {
                 Method method = hasMutableState(each) ? ReadGate.unguardedMethod(each) : null;
                 if (method != null) {
                     throw new IllegalArgumentException(
-                            type.getName() + " cannot move between the processes of a shared store: its method "
+                            type.getName() + "  cannot be shared by the processes of a store: its method "
                                     + method.getName() + " would use an outdated state. Annotate " + each.getName()
                                     + " with @Checkpointed, and weave it with this version of Reknit");
                 }
