@@ -23,8 +23,8 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.postgresql.xa.PGXADataSource;
 
 /** A real transaction manager, without files and ports, and Agroal to enlist connections with it. */
-final class Narayana {
-    static final TransactionManager MANAGER = manager();
+public final class Narayana {
+    public static final TransactionManager MANAGER = manager();
 
     private static final Map<String, DataSource> BY_URL = new ConcurrentHashMap<>();
 
@@ -66,7 +66,7 @@ final class Narayana {
     }
 
     /** Returns a pool of XA connections to H2 or PostgreSQL. */
-    static AgroalDataSource xa(String url, int size) {
+    public static AgroalDataSource xa(String url, int size) {
         Class<?> driver = url.startsWith("jdbc:h2:") ? JdbcDataSource.class : PGXADataSource.class;
         try {
             return AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
