@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.CheckpointDeadlockException;
+import dev.reknit.LockTimeoutException;
 import dev.reknit.Durability;
 import dev.reknit.Recover;
 import dev.reknit.runtime.Environment;
@@ -346,7 +347,7 @@ public final class DurableStore {
     void tryCompleteRemovals() {
         try {
             completeRemovals();
-        } catch (StoreException | CheckpointDeadlockException postponed) {
+        } catch (StoreException | CheckpointDeadlockException | LockTimeoutException postponed) {
             // The transaction has committed, and the store reports its own failure.
         }
     }
