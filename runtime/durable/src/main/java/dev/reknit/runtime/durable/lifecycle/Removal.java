@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.commit.InDoubtUnit;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.context.StoreExtension;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +39,8 @@ final class Removal {
     void complete() {
         store.store().checkAvailable();
         List<DurableObject> live = store.claims().keep(identities);
-        if (store.isRemovalPending(identities.get(0))) {
+        // An object that is still open will be closed by its transaction, which then calls this again.
+        if (store.isRemovalPending(identities.get(0)) && live.stream().allMatch(this::isClosedByUnit)) {
             boolean unused = remove(live);
         } else {
             store.claims().free(identities);
@@ -50,7 +52,7 @@ final class Removal {
         CompletableFuture<@Nullable Void> withFiles = null;
         try {
             live.forEach(each -> InDoubtUnit.checkReleasable(each.context()));
-            live.forEach(DurableObject::delete);
+            live.stream().filter(each -> !isClosedByUnit(each)).forEach(DurableObject::delete);
             store.writer().awaitClosedObjects();
             if (identities.stream()
                     .allMatch(each -> store.checkpointIndex().of(each).isEmpty())) {
@@ -95,5 +97,11 @@ final class Removal {
             store.store().awaitDurable(position);
             store.context().extensions().forEach(StoreExtension::removed);
         }
+    }
+
+    /** Such an object must not be locked again: another transaction may hold its lock, and wait for this removal. */
+    private boolean isClosedByUnit(DurableObject durable) {
+        return durable.context().state() == ObjectState.CLOSED
+                && store.index().isRemovalPending(durable.log().number());
     }
 }
