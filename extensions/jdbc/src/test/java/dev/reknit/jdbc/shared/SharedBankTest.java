@@ -127,6 +127,11 @@ class SharedBankTest {
 
     @AfterEach
     void stopTellers() throws InterruptedException {
+        System.out.println("Processes started: " + started + ". The last failures:");
+        List<String> failures = lines.stream()
+                .filter(each -> each.matches("(failed|unexpected) .*"))
+                .toList();
+        failures.subList(Math.max(0, failures.size() - 8), failures.size()).forEach(System.out::println);
         for (Teller each : tellers) {
             each.process.close();
         }
