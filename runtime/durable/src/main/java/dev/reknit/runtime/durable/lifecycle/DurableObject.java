@@ -35,7 +35,6 @@ public final class DurableObject {
     private final Checkpointer checkpointer;
     private final CallJournal calls;
     private final ObjectOrigin origin;
-    private volatile boolean isDeleted;
 
     /** The names that the state was stored under before. Guarded by the object's lock. */
     private List<String> formerNames = List.of();
@@ -142,15 +141,9 @@ public final class DurableObject {
         Reference.reachabilityFence(self);
     }
 
-    /**
-     * Rejects all further changes, because the stored state is about to be deleted. Waits for a running call, but only
-     * the first time: a transaction may hold the lock of the deleted object while it waits for the deletion to end.
-     */
+    /** Rejects all further changes, because the stored state is about to be deleted. Waits for a running call. */
     public void delete() {
-        if (!isDeleted) {
-            context.fenceAndClose(context + " was deleted; construct another object to start from the initial state");
-            isDeleted = true;
-        }
+        context.fenceAndClose(context + " was deleted; construct another object to start from the initial state");
     }
 
     /** Closes an object whose removal a transaction has committed. It keeps its identity until the tombstone follows. */
