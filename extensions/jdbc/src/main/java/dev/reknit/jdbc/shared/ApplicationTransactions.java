@@ -25,5 +25,8 @@ public interface ApplicationTransactions {
 
         /** Counts the transaction as a writer. */
         void willWrite() throws SQLException;
+
+        /** Adds a check that runs before the commit if a savepoint rollback may have released row locks. */
+        void onLostLocks(Runnable check);
     }
 }

@@ -18,6 +18,7 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,11 @@ final class RowTransaction implements VersionedStore.Transaction {
 
     /** PostgreSQL has ended an idle transaction before it read the commit. */
     private static final String ENDED_WHILE_IDLE = "25P03";
+
+    private static final String SELECT_VERSION = "select id, version, since from reknit_object where id = ?";
+
+    private static final String LOST_LOCKS = "the transaction has lost its row locks, as by a rollback to a savepoint,"
+            + " and another call has changed an object. Retry the transaction";
 
     private final JdbcSharedStore store;
     private final Database database;
@@ -164,6 +170,10 @@ final class RowTransaction implements VersionedStore.Transaction {
         LockedVersion version = (LockedVersion) locked;
         ObjectImage own = (ObjectImage) image;
         own.locked(this, version.row.version());
+        Joined outer = locks.joined();
+        if (outer != null) {
+            outer.onLostLocks(() -> checkUnchanged(own));
+        }
         entries.add(new Entry(
                 own,
                 version.row.isUnlisted() && version.subject.hasOutbox(),
@@ -216,6 +226,26 @@ final class RowTransaction implements VersionedStore.Transaction {
         return outer == null ? null : outer.transaction();
     }
 
+    /**
+     * Covers the objects that were only read, whose versions no update compares. Reads on another connection, because
+     * the snapshot of the application's transaction may hide a change.
+     */
+    private void checkUnchanged(ObjectImage image) {
+        RowVersion locked = image.version();
+        RowVersion now = store.call(
+                () -> "read " + image,
+                () -> query((connection, again) -> Objects.requireNonNullElse(
+                        Sql.first(connection, SELECT_VERSION, RowTransaction::version, locked.id()),
+                        RowVersion.ABSENT)));
+        if (!now.hasSameState(locked)) {
+            throw notCommitted(LOST_LOCKS, null);
+        }
+    }
+
+    private static RowVersion version(ResultSet row) throws SQLException {
+        return new RowVersion(row.getLong(1), row.getLong(2), row.getLong(3));
+    }
+
     @Override
     public void willWrite() {
         try {
@@ -233,10 +263,7 @@ final class RowTransaction implements VersionedStore.Transaction {
             int[] counts = outer.run(connection -> statements().run(connection, database.dialect(), outer::qualify));
             for (int i = 0; i < entries.stream().filter(this::updatesRow).count(); i++) {
                 if (counts[i] != 1) {
-                    throw notCommitted(
-                            "the transaction has lost its row locks, as by a rollback to a savepoint, and another call"
-                                    + " has changed an object. Retry the transaction",
-                            null);
+                    throw notCommitted(LOST_LOCKS, null);
                 }
             }
         } catch (SQLException e) {
@@ -323,17 +350,13 @@ final class RowTransaction implements VersionedStore.Transaction {
 
     /** The locks wait for the end of the broken transaction, so its outcome cannot change afterwards. */
     private Outcome repeat(Connection connection, boolean mayHaveCommitted) throws SQLException {
-        String sql = "select id, version, since from reknit_object where id = ? and "
-                + database.dialect().locking() + " is not null for update";
+        String sql = SELECT_VERSION + " and " + database.dialect().locking() + " is not null for update";
         boolean isUnchanged = true;
         boolean isUncommitted = !mayHaveCommitted || entries.stream().noneMatch(Entry::hasWrites);
         for (Entry each : entries) {
             ObjectImage.Commit commit = each.commit();
             RowVersion now = Sql.first(
-                    connection,
-                    sql,
-                    row -> new RowVersion(row.getLong(1), row.getLong(2), row.getLong(3)),
-                    commit.from().id());
+                    connection, sql, RowTransaction::version, commit.from().id());
             if (now == null
                     && each.inserted != null
                     && insertAgain(connection, commit.from().id(), each.inserted)) {

@@ -57,6 +57,15 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** The running atomic calls that can fail without ending the unit, the innermost first. */
     private final Deque<QueryScopes.Scope> calls = new ArrayDeque<>(2);
 
+    /** One check for each row that a shared store has locked in it. */
+    final List<Runnable> lockChecks = new ArrayList<>(0);
+
+    /** Whether it was rolled back to a savepoint, which releases the row locks that were taken since. */
+    boolean mayHaveLostLocks;
+
+    /** Whether a shared store has begun it, and the application has not used it yet. */
+    boolean hasOnlyLocks;
+
     /** Null unless it decides for other participants. */
     private @Nullable Decision decision;
 
@@ -149,6 +158,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
 
     public final void on(Step step, CharSequence sql) throws SQLException {
         checkNotRolledBack();
+        hasOnlyLocks = false;
         if (!sql.isEmpty()) {
             checkCommitsNoRows(sql);
         }
@@ -277,6 +287,9 @@ public abstract class DecidingTransaction implements OuterTransaction {
             for (DecidingTransaction each : group) {
                 if (each.aborted != null) {
                     throw each.aborted;
+                }
+                if (each.mayHaveLostLocks) {
+                    each.lockChecks.forEach(Runnable::run);
                 }
                 if (group.size() > 1 && (writer == null || !writer.commitsWith(each.source)) && each.mayHaveWritten()) {
                     if (writer != null) {

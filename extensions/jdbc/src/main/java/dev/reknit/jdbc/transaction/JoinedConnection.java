@@ -124,6 +124,12 @@ public final class JoinedConnection implements InvocationHandler {
             case "setSavepoint", "releaseSavepoint":
                 changingSession(true);
                 break;
+            case "setTransactionIsolation":
+                JoinedTransaction running = transaction();
+                if (running != null) {
+                    running.beforeIsolationChange();
+                }
+                break;
             case "setSchema", "setCatalog":
                 changingSession(false);
                 break;
@@ -151,6 +157,7 @@ public final class JoinedConnection implements InvocationHandler {
         advance(Progress.USED);
         if (transaction != null) {
             transaction.statements++;
+            transaction.hasOnlyLocks = false;
             if (isSavepoint) {
                 transaction.scopes.abandonSavepoints();
             }
@@ -160,7 +167,12 @@ public final class JoinedConnection implements InvocationHandler {
     private void rollingBackTo(Object savepoint) {
         UnitMark mark = savepoints == null ? null : savepoints.get(savepoint);
         AtomicUnit unit = AtomicUnit.current();
-        if (mark != null && unit != null && live() != null && mark.isPassedBy(unit)) {
+        JoinedTransaction transaction = live();
+        if (transaction == null) {
+            return;
+        }
+        transaction.mayHaveLostLocks = true;
+        if (mark != null && unit != null && mark.isPassedBy(unit)) {
             unit.setRollbackOnly("its transaction was rolled back to a savepoint before an atomic method, and"
                     + " objects have no savepoints. Give that method a transaction of its own");
         }

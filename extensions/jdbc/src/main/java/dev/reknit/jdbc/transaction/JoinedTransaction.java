@@ -140,6 +140,18 @@ public final class JoinedTransaction extends DecidingTransaction {
 
     // ---- calls of the application
 
+    /**
+     * The isolation level cannot change after a shared store's locks, so this releases them, and the commit compares the
+     * versions instead. Later calls of the method lock their objects in the store's own transaction.
+     */
+    void beforeIsolationChange() throws SQLException {
+        if (hasOnlyLocks) {
+            source.isolatingMethods().add(Objects.requireNonNull(unit).site());
+            mayHaveLostLocks = true;
+            complete(false);
+        }
+    }
+
     void commit(JoinedConnection by) throws SQLException {
         if (!isOfMethod()) {
             end(by, true);

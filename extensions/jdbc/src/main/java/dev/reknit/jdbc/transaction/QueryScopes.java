@@ -70,6 +70,7 @@ final class QueryScopes {
         if (scope.isIrreversible || scope.savepoint == null) {
             return !scope.isIrreversible;
         }
+        transaction.mayHaveLostLocks = true;
         try {
             if (scope.savepoint.equals(START)) {
                 return transaction.onConnection(connection -> {

@@ -45,6 +45,12 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
     /** When a database, or the last one of a source, was found not to have it. */
     private final Map<Object, Long> missed = new ConcurrentHashMap<>();
 
+    /**
+     * Whether a source's transactions are above read committed by default. PostgreSQL then fails the lock of any row that
+     * was changed or created after the first statement, so contended calls would fail instead of waiting.
+     */
+    private final Map<TransactionSource, Boolean> usesSnapshots = new ConcurrentHashMap<>();
+
     private SharedStoreTransactions(JdbcSharedStore store) throws IOException {
         this.store = store;
         this.database = store.database();
@@ -69,8 +75,9 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
     @Override
     public @Nullable Joined join(AtomicUnit unit) throws SQLException {
         List<TransactionSource> sources = TransactionSource.all(database.environment());
-        if (unit.outer() == null && sources.size() == 1 && !wasMissed(sources.get(0))) {
-            begin(sources.get(0));
+        boolean begins = unit.outer() == null && sources.size() == 1 && !wasMissed(sources.get(0));
+        if (begins && (sources.get(0).isolatingMethods().contains(unit.site()) || !begin(sources.get(0)))) {
+            return null;
         }
         for (TransactionSource each : sources) {
             DecidingTransaction transaction = DecidingTransaction.find(unit, each);
@@ -78,21 +85,33 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
                     && !transaction.isRolledBack
                     && transaction.onConnection(connection -> canJoin(each, connection))) {
                 transaction.statements++; // A failed nested call must not roll back the whole transaction.
+                transaction.hasOnlyLocks = begins;
                 return new JoinedUnit(transaction);
             }
         }
         return null;
     }
 
-    /** A data source that is down must not stop the calls of a store in another database. */
-    private void begin(TransactionSource source) throws SQLException {
+    /**
+     * Begins the unit's transaction; returns false if the store has to use its own. A data source that is down must not
+     * stop the calls of a store in another database.
+     */
+    private boolean begin(TransactionSource source) throws SQLException {
+        if (usesSnapshots.getOrDefault(source, false)) {
+            return false;
+        }
         try (Connection connection = source.getConnection()) {
             connection.clearWarnings(); // The first use joins the unit.
+            if (database.dialect() == Dialect.POSTGRESQL && !usesSnapshots.containsKey(source)) {
+                usesSnapshots.put(source, connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED);
+            }
+            return !usesSnapshots.getOrDefault(source, false);
         } catch (SQLException failure) {
             if (!reaching.isEmpty() || !isStoreAvailable()) {
                 throw failure;
             }
             missed.put(source, System.nanoTime());
+            return false;
         }
     }
 
@@ -189,6 +208,11 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
             if (transaction instanceof JoinedTransaction joined) { // A manager's transaction always counts.
                 joined.hasStoreWrites = true;
             }
+        }
+
+        @Override
+        public void onLostLocks(Runnable check) {
+            transaction.lockChecks.add(check);
         }
     }
 }

@@ -24,6 +24,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,6 +50,7 @@ public final class TransactionSource {
     private final int commitTimeoutMillis;
     private final Map<String, Decisions> searched = new ConcurrentHashMap<>();
     private final @Nullable SpringConnections spring = SpringConnections.find();
+    private final Set<Site> isolatingMethods = ConcurrentHashMap.newKeySet();
     private final ConnectionOrder order;
     private final ForeignTransactions foreign;
 
@@ -252,6 +254,11 @@ public final class TransactionSource {
 
     ConnectionOrder order() {
         return order;
+    }
+
+    /** Returns the atomic methods that have set an isolation level after a shared store had begun their transaction. */
+    Set<Site> isolatingMethods() {
+        return isolatingMethods;
     }
 
     ForeignTransactions foreign() {
