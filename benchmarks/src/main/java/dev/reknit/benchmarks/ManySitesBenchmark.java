@@ -8,8 +8,7 @@ import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.infra.Blackhole;
 
 /**
- * Calls of many methods, each from a place of its own, so that what the methods share cannot be compiled for one of
- * them.
+ * Calls many methods, each from its own call site, so that the JIT cannot specialize their shared code for one of them.
  */
 public abstract class ManySitesBenchmark extends SiteBenchmark {
     private static final int SITES = 16;

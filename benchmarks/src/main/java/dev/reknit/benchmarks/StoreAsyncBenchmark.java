@@ -4,7 +4,10 @@ import java.io.IOException;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 
-/** A record is appended, and its thread goes on. Ours is forced behind it, all the time; those of others are not. */
+/**
+ * Appends records without waiting for an fsync. Reknit fsyncs them continuously in the background; the other stores do
+ * not.
+ */
 public class StoreAsyncBenchmark extends StoreJournalBenchmark {
     @Param({"ReknitAsync", "RocksDBAsync", "MVStoreAsync"})
     public String by = "";

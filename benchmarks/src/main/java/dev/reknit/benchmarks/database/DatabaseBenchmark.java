@@ -9,8 +9,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Prints what a transaction and a lock cost one thread, with a PostgreSQL on this machine that waits for the disk. A disk changes its pace within seconds, so
- * the contenders take short turns in one process, where JMH would run one after the other. A figure is the median of the turns' means.
+ * Prints the single-threaded cost of a transaction and of a lock, on a local PostgreSQL with fsync enabled. Disk speed
+ * varies within seconds, so the contenders take short turns in one process, whereas JMH would run one after the other.
+ * Each figure is the median of the turns' means.
  */
 public final class DatabaseBenchmark {
     private static final long TURN_NANOS = 100_000_000;

@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
 public final class TimeoutSites {
     private TimeoutSites() {}
 
-    /** Sees afterwards that it took too long; ends nothing. */
+    /** Checks the elapsed time after the call has returned; never interrupts it. */
     public static final class ByHand extends Site {
         public ByHand(Work work) {
             super(work);

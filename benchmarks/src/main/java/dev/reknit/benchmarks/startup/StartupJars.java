@@ -70,7 +70,7 @@ final class StartupJars {
         return writer.toByteArray();
     }
 
-    /** Gives the class another superclass than {@link Object}. */
+    /** Gives the class a superclass other than {@link Object}. */
     private static final class Extending extends ClassVisitor {
         private final String parent;
 

@@ -2,7 +2,7 @@ package dev.reknit.benchmarks.state;
 
 import java.util.function.Supplier;
 
-/** Copies the whole object first, and goes on with the copy if need be. */
+/** Copies the whole object before a call, and continues with the copy if the call fails. */
 final class CopiedAccount implements Account {
     private final Copier copier;
     private PlainAccount account = new PlainAccount();

@@ -3,7 +3,7 @@ package dev.reknit.benchmarks.state;
 import java.util.HashMap;
 import java.util.function.Supplier;
 
-/** Copies the whole map before it changes anything, and goes on with the copy if need be. */
+/** Copies the whole map before it changes anything, and continues with the copy if the call fails. */
 final class CopiedBook implements Book {
     private final Copier copier;
     private HashMap<Long, Order> orders = new HashMap<>();

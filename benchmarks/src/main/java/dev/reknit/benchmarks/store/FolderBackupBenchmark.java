@@ -24,7 +24,10 @@ public final class FolderBackupBenchmark {
     private final Path above = Scratch.folder().toAbsolutePath();
     private final Map<String, List<Double>> figures = new HashMap<>();
 
-    /** Commands, with a blank between their words. */
+    /**
+     * A backup program. {@code begin} and {@code measured} are the space-separated arguments of its set-up command and
+     * of the timed command.
+     */
     private record Tool(String name, List<String> program, String begin, String measured) {}
 
     private FolderBackupBenchmark() throws IOException {}

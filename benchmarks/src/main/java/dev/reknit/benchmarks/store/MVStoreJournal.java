@@ -8,8 +8,8 @@ import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 
 /**
- * Entries under rising numbers in the store of H2. {@code commit()} writes and syncs nothing, so {@code sync()} follows; without it, a thread of the
- * store's own commits once a second.
+ * A journal in H2's MVStore, keyed by sequence number. {@code commit()} writes without an fsync, so {@code sync()}
+ * follows; otherwise a background thread of the store commits once a second.
  */
 final class MVStoreJournal implements Journal {
     private final MVStore store;

@@ -11,7 +11,10 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** Entries under rising numbers. With {@code sync}, its write-ahead log is synced before a put returns; it groups what waits. */
+/**
+ * A journal in RocksDB, keyed by sequence number. With {@code sync}, its write-ahead log is fsynced before a put
+ * returns; concurrent puts share an fsync.
+ */
 final class RocksJournal implements Journal {
     private static final int BATCH = 1_000;
 

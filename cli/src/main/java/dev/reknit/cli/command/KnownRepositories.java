@@ -39,7 +39,7 @@ final class KnownRepositories {
         }
     }
 
-    /** Returns false if the user has no writable state directory. */
+    /** Stores the id of the repository. Returns false if the user has no writable state directory. */
     boolean remember(String id) {
         try {
             if (file.isAbsolute() && !id.equals(id())) {

@@ -152,7 +152,7 @@ public final class VerifyCommand implements Callable<Integer> {
     private Findings found(StorePlace place) throws IOException {
         try (Folder folder = place.pin();
                 WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
-            // Its bytes, then its objects.
+            // The store is read twice: first its bytes, then its objects.
             return Findings.of(progress.of(folder, 2 * StoreFiles.bytes(folder)), arguments.keys());
         }
     }

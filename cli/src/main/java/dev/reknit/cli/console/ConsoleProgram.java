@@ -62,7 +62,7 @@ public final class ConsoleProgram implements AutoCloseable {
     }
 
     private <T> T remotely(Callable<T> reading) throws Exception {
-        if (hasEnded()) { // Its port may belong to another process by now.
+        if (hasEnded()) { // The port of the ended process may belong to another process by now.
             throw new CannotException("The process has ended.");
         }
         try {

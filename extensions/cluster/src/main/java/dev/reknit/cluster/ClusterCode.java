@@ -92,7 +92,7 @@ public enum ClusterCode implements Condition {
             "found tested",
             "use the tested version of all Ratis artifacts");
 
-    @SuppressWarnings("ImmutableEnumChecker") // Its list is unmodifiable.
+    @SuppressWarnings("ImmutableEnumChecker") // The list in the definition is unmodifiable.
     private final Definition definition;
 
     ClusterCode(Severity severity, String message, String fields, String fix) {

@@ -17,7 +17,7 @@ final class PeriodicTasks implements AutoCloseable {
     /** One run of a task. */
     @FunctionalInterface
     interface Task {
-        /** Returns false if the next run should come soon. */
+        /** Runs the task once. Returns false if the next run should come soon. */
         boolean run() throws IOException;
     }
 

@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cells of a quorum's member as rows. Each change is one statement, so a process that is paused holds no lock. Nothing
- * is tried again here: the quorum goes on with the others.
+ * Stores the cells of a quorum member as rows. Each change is one statement, so a paused process holds no lock. Nothing
+ * is retried here: the quorum continues with the other members.
  */
 final class JdbcMemberStore implements MemberStore {
     private final Driver driver;

@@ -8,7 +8,10 @@ import java.util.function.Supplier;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.util.ClassUtils;
 
-/** Presents the {@link HealthReport} to Spring Boot 3, whose health types are in another package than those of 4. */
+/**
+ * Presents the {@link HealthReport} to Spring Boot 3, whose health types are in a different package from those of
+ * Spring Boot 4.
+ */
 final class Boot3HealthIndicator implements FactoryBean<Object> {
     static final String TYPE = "org.springframework.boot.actuate.health.HealthIndicator";
 

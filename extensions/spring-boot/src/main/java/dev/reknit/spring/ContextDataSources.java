@@ -27,7 +27,7 @@ final class ContextDataSources {
                 try {
                     beans.getBean(each);
                 } catch (BeanCreationNotAllowedException closing) {
-                    // It has run, and was destroyed.
+                    // The initializer has already run, and was destroyed.
                 }
             }
         }

@@ -180,7 +180,7 @@ public final class ReknitApplication
         synchronized (ALIVE) {
             ALIVE.remove(this);
             if (ExitHook.isExiting()) {
-                return; // Other shutdown hooks keep the settings.
+                return; // Keep the settings, which other shutdown hooks may still need.
             }
             Environment.system().configuration().withdraw(ReknitApplication::returnToPrevious);
         }

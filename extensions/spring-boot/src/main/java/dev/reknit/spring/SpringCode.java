@@ -54,7 +54,7 @@ public enum SpringCode implements Condition {
     SPRING_REFRESH_REJECTED(
             "config", ERROR, "refreshed settings rejected, the previous ones stay in force", "reason", "");
 
-    @SuppressWarnings("ImmutableEnumChecker") // Its list is unmodifiable.
+    @SuppressWarnings("ImmutableEnumChecker") // The list in the definition is unmodifiable.
     private final Definition definition;
 
     SpringCode(String topic, Severity severity, String message, String fields, String fix) {

@@ -178,7 +178,7 @@ public final class Classification {
      * Returns whether an outcome says nothing about the callee's health: a {@linkplain Classifier#isLocal local}
      * failure, or an HTTP response that no classifier can read.
      */
-    @SuppressWarnings("ReferenceEquality") // It equals ANSWER.
+    @SuppressWarnings("ReferenceEquality") // Unreadable.VERDICT equals ANSWER, so only its identity distinguishes it.
     public boolean isNeutral(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
         if (failure == null) {
             return readsHttp && verdict(self, result, null) == Unreadable.VERDICT;
@@ -194,7 +194,7 @@ public final class Classification {
     }
 
     /** Returns whether a result is an answer that every policy counts as a success. */
-    @SuppressWarnings("ReferenceEquality") // It equals ANSWER.
+    @SuppressWarnings("ReferenceEquality") // Unreadable.VERDICT equals ANSWER, so only its identity distinguishes it.
     boolean isSuccess(@Nullable Object self, @Nullable Object result) {
         Verdict verdict = verdict(self, result, null);
         return verdict.isAnswer() && verdict != Unreadable.VERDICT;

@@ -204,11 +204,11 @@ public final class Environment {
     }
 
     /**
-     * Binds this environment to the thread, and to all threads without a binding, until the result is closed. It serves
-     * tests of servers, whose threads are older than the test. {@linkplain #part Parts} remain those of the system
-     * environment, which has the stores and locks open.
+     * Binds this environment to the current thread, and makes it the default for all threads without a binding, until
+     * the result is closed. This is for tests of servers, whose threads were started before the test. {@linkplain #part
+     * Parts} still come from the system environment, which has the stores and locks open.
      *
-     * @throws IllegalStateException if another environment stands in
+     * @throws IllegalStateException if another environment is already the default in this way
      * @hidden Internal; not part of the API.
      */
     public Binding standIn() {

@@ -34,7 +34,7 @@ final class IdlePolicies {
      */
     static void report(Guarded method, List<Annotation> inForce, Environment environment, Overrides configured) {
         if (method.isIntercepted()) {
-            return; // Its lists name other exceptions than the checks below expect.
+            return; // The exception lists of an intercepted method differ from those that the checks below expect.
         }
         boolean built = method instanceof GuardedMethod;
         if (built && method.keyParameter() >= 0 && method.annotation(Workflow.class) == null && ignoresKey(inForce)) {

@@ -43,7 +43,10 @@ final class Pause {
         return scheduled;
     }
 
-    /** Whoever removes the listener decides: the timer, the host or the caller who cancels. */
+    /**
+     * A scheduled task. The timer, the host and a cancelling caller race to remove the listener, and only the winner
+     * acts.
+     */
     private static final class Scheduled implements Cancellable {
         private final Run run;
         private final Runnable task;

@@ -314,8 +314,8 @@ public final class Run {
     }
 
     /**
-     * Registers the result of an attempt, from any thread and also after the call has ended. If it can be closed, it is,
-     * unless the same object reaches the application.
+     * Registers the result of an attempt. A closeable result is closed unless it is returned to the application. May be
+     * called from any thread, even after the call has ended.
      */
     public void track(@Nullable Object result) {
         if (result == null || !classification().closesDiscarded()) {

@@ -48,7 +48,7 @@ public final class Stages {
             try {
                 completable(future).complete(value);
             } catch (UnsupportedOperationException minimal) {
-                // It keeps running, and its outcome is ignored.
+                // A minimal stage cannot be completed. It keeps running, and its outcome is ignored.
             }
         }
     }
@@ -59,7 +59,7 @@ public final class Stages {
             try {
                 future.completeExceptionally(failure);
             } catch (UnsupportedOperationException minimal) {
-                // It keeps running, and its outcome is ignored.
+                // A minimal stage cannot be completed. It keeps running, and its outcome is ignored.
             }
         }
     }

@@ -99,7 +99,7 @@ public final class SuspendedCall {
         return () -> close(uses);
     }
 
-    /** Invokes the function with another continuation than the caller's. */
+    /** Invokes the function with the given continuation in place of the caller's. */
     public @Nullable Object invoke(Object continuation) throws Throwable {
         @Nullable Object[] own = arguments.clone();
         own[own.length - 1] = continuation;

@@ -2,7 +2,7 @@ package com.acme.heirs;
 
 import dev.reknit.Retry;
 
-/** An interface: what implements it is guarded, too. */
+/** An interface whose implementations are guarded too. */
 @Retry(maxRetries = 1, jitter = 0)
 public interface Marked {
     String mark();

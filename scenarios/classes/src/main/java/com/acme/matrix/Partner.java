@@ -3,7 +3,7 @@ package com.acme.matrix;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
-/** One level further: what carries the policies is carried itself. */
+/** An annotation that gets its policies indirectly, from another composed annotation. */
 @RemoteCall("partners")
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Partner {}

@@ -95,7 +95,7 @@ public class OrderBook {
         orders.putIfAbsent(order.id(), order);
     }
 
-    /** Does what others want, and changes nothing itself. */
+    /** Runs the caller's code, and changes nothing itself. */
     void run(Runnable what) {
         what.run();
     }

@@ -31,7 +31,7 @@ public final class State {
                 && field.annotation("Ldev/reknit/Redundant;").isEmpty();
     }
 
-    /** Returns false if the declared type of a field is a lock, a logger or the like. */
+    /** Returns whether a field may hold data; false if its declared type is a lock, a logger or the like. */
     public static boolean isData(FieldModel field) {
         String descriptor = field.descriptor();
         return !descriptor.startsWith("L") || NoData.why(descriptor.substring(1, descriptor.length() - 1)) == null;

@@ -132,7 +132,7 @@ public final class ClassRewriter extends ClassVisitor {
             Set<String> candidates = new HashSet<>(stateGates.keySet());
             for (MethodPlan each : plan.methods()) {
                 if (each.isAtomic()) {
-                    candidates.remove(key(each.method())); // It locks other objects, too.
+                    candidates.remove(key(each.method())); // An atomic method locks other objects, too.
                 }
             }
             exclusive = ExclusiveMethods.of(original, candidates);

@@ -245,7 +245,7 @@ final class Emitter {
         }
     }
 
-    /** Loads a non-negative int constant. */
+    /** Loads an int constant from 0 to {@link Short#MAX_VALUE}. */
     static void pushInt(MethodVisitor code, int value) {
         if (value <= 5) {
             code.visitInsn(Opcodes.ICONST_0 + value);

@@ -31,7 +31,7 @@ record ConfiguredKey(Setting setting, Key key) {
                 .filter(each -> key.parameters().isEmpty() || parameters(each).equals(key.parameters()))
                 .toList();
         if (named.isEmpty()) {
-            // It may be inherited from a class that is not available, or be the name of a Guard.
+            // The key may name a method inherited from a class that is not available, or a Guard.
             if ("java/lang/Object".equals(type.superName()) && !hasGuards(type)) {
                 found.add(problem(type, "there is no method " + key.method() + near(type)));
             }

@@ -47,7 +47,8 @@ record Outdated(
                 if (part != null && isUnsaved(part)) {
                     found.add(failure("has state of type " + each + ", which was " + whatWasDone(part)));
                 } else if (part != null && isOutOfReach(part)) {
-                    // It works if the field holds null or a woven subclass, or if a later module provides a codec.
+                    // Only a warning: saving works if the field holds null or a woven subclass, or if a later module
+                    // provides a codec.
                     found.add(
                             new Failure(
                                     Severity.WARNING,

@@ -53,7 +53,7 @@ public final class Survey {
         }
         for (String each : OwnedTypes.supertypes(pool.get())) {
             saving.subtypes().add(each, name);
-            if (index.annotated(each).isPresent()) { // It may override a step with more specific types.
+            if (index.annotated(each).isPresent()) { // The subclass may override a step with more specific types.
                 index.find(name).ifPresent(type -> saving.addRecorded(type, types));
             }
         }
@@ -134,7 +134,7 @@ public final class Survey {
         }
     }
 
-    /** A nest is tracked as a whole, with what each of its classes extends. */
+    /** A nest is tracked as a whole, together with the superclasses of its classes. */
     private void followNest(String name, OwnedTypes owned) {
         ClassModel type = index.find(name).orElse(null);
         String host =

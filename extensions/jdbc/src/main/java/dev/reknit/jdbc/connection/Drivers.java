@@ -39,13 +39,15 @@ public final class Drivers {
     private static boolean accepts(Driver driver, String url) {
         try {
             return driver.acceptsURL(
-                    url.startsWith("jdbc:postgresql:") ? Places.of(url) : url); // It logs bad ones whole.
+                    url.startsWith("jdbc:postgresql:")
+                            ? Places.of(url)
+                            : url); // PostgreSQL's driver logs an invalid URL in full.
         } catch (SQLException e) {
             return false;
         }
     }
 
-    /** Why there is none, and what to do about it. */
+    /** Returns a message that explains why no driver accepts the URL, and how to fix that. */
     public static String missing(List<Driver> there, String url, String name) {
         String flaw = flaw(url);
         if (flaw != null) {

@@ -35,10 +35,11 @@ public final class CarriedTails {
     }
 
     /**
-     * Returns null if a transaction in PostgreSQL cannot carry the records of a participant.
+     * Returns the insert that writes a participant's records in a PostgreSQL transaction, or null if the transaction
+     * cannot carry them.
      *
-     * @param identity of the transaction's database and schema
-     * @param schema its quoted name
+     * @param identity identifies the transaction's database and schema
+     * @param schema the quoted name of the schema
      */
     public static @Nullable Insert insert(
             Connection connection, Object identity, String schema, LogParticipant prepared) throws SQLException {

@@ -5,7 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 
-/** A file of a folder, without what is in it. */
+/** The metadata of a file in a folder, without its contents. */
 public record FileRow(long number, String name, long size) {
     /** Returns the files of a folder, ordered by name. */
     static List<FileRow> all(Connection connection, long folder) throws SQLException {

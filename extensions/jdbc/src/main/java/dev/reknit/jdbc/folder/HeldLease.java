@@ -29,11 +29,11 @@ final class HeldLease implements AutoCloseable {
     }
 
     /**
-     * Takes a lease. Whoever has it is given the time to renew it; who does not has ended.
+     * Acquires a lease. A current holder is given time to renew it, and is considered dead if it does not.
      *
-     * @param name of the row
-     * @param place what it is about, for messages
-     * @throws StoreLockedException if another process has it and is alive, or this one has it
+     * @param name the name of the lease's row
+     * @param place describes the leased resource, for messages
+     * @throws StoreLockedException if a live process holds the lease, including this one
      */
     static HeldLease take(LeaseKeeper keeper, String name, String place) throws IOException {
         Leases leases = keeper.leases();
@@ -80,7 +80,7 @@ final class HeldLease implements AutoCloseable {
         return id;
     }
 
-    /** It rises from one holder to the next. */
+    /** Returns the fencing token, which increases with each new holder. */
     long token() {
         return token;
     }

@@ -97,7 +97,7 @@ public final class LeaseKeeper {
         try {
             renew(new Leases(leases.database().within(Leases.LAST_MILLIS)), working(), millis);
         } catch (IOException unreachable) {
-            // They expire by themselves.
+            // The leases expire by themselves.
         }
         renewLater();
     }

@@ -85,7 +85,10 @@ final class Decision {
         return others.stream().allMatch(Participant::isSettled);
     }
 
-    /** Returns false if its store was closed; the next opening of that store deletes the row. */
+    /**
+     * Returns whether the stores of all participants are still open. If one was closed, its next opening deletes the
+     * row.
+     */
     boolean isStillOwned() {
         return others.stream().noneMatch(each -> each instanceof LogParticipant log && log.isClosed());
     }

@@ -254,7 +254,12 @@ public final class DecisionTable {
         return settled;
     }
 
-    /** @param mostStores spares the rows of units with more stores, which may still ask */
+    /**
+     * Deletes the rows of units.
+     *
+     * @param mostStores the rows of units with more stores than this are kept, since those stores may still look them
+     *     up
+     */
     void delete(Connection connection, List<UUID> units, int mostStores) throws SQLException {
         for (int from = 0; from < units.size(); from += BATCH) {
             Object[] ids = units.subList(from, Math.min(units.size(), from + BATCH)).stream()
@@ -319,7 +324,7 @@ public final class DecisionTable {
                 Sql.run(connection, "delete from " + table + " where not kept and id <> ? and " + SESSIONS_ENDED, SELF);
             }
         } catch (SQLException failure) {
-            // They do no harm, and the next start tries again.
+            // Leftover rows do no harm, and the next start tries again.
         }
     }
 }

@@ -125,14 +125,14 @@ public final class EnlistingPools {
                     resume(running);
                 }
             } catch (InvalidTransactionException | SystemException | IllegalStateException ended) {
-                // It is empty, and the manager's timeout ends it at the latest.
+                // The reserved transaction is empty, and the manager's timeout ends it at the latest.
             }
         }
     }
 
     /** As {@link Coordinator#outside}. */
     public <T> T outside(TransactionSource source, Sql.Work<T> work) throws SQLException {
-        releaseReserved(); // It may hold the pool's last connection.
+        releaseReserved(); // The reserved transaction may hold the pool's last connection.
         try {
             Transaction running = manager.suspend();
             try (Connection connection = source.target().getConnection()) {

@@ -62,7 +62,7 @@ final class ForeignTransactions {
 
     /** The application has closed a connection that came with auto-commit off, and has not ended its transaction. */
     void closedUncommitted() {
-        if (!HikariOverflow.supports(pool)) { // That one never enlists.
+        if (!HikariOverflow.supports(pool)) { // HikariCP never enlists connections in a managed transaction.
             leftUncommitted.set(true);
         }
     }

@@ -62,7 +62,7 @@ public final class PostgresRunStore implements RunStore {
     private final AtomicLong tickets = new AtomicLong();
     private final AtomicLong polls = new AtomicLong();
 
-    /** The tickets of unanswered statements, each with the number of polls before it. */
+    /** Maps the ticket (id) of each statement whose outcome is unknown to the value of {@link #polls} when it failed. */
     private final Map<Long, Long> unanswered = new ConcurrentHashMap<>();
 
     private volatile long clockOffsetMillis;

@@ -70,7 +70,7 @@ final class BodyClock {
         return read ? time : store.now();
     }
 
-    /** Returns false if {@link #waitStart} is a time of an earlier execution. */
+    /** Returns whether {@link #waitStart} is a time of this execution, rather than a replayed one. */
     boolean isWaitStartNow() {
         return !read || !replayed;
     }

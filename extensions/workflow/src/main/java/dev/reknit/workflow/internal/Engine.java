@@ -160,7 +160,7 @@ final class Engine {
     }
 
     private Runnable task(StoredRun run, Served workflow) {
-        if (run.claims() > StoredRun.SUSPECT_CLAIMS) { // It was suspect before this claim.
+        if (run.claims() > StoredRun.SUSPECT_CLAIMS) { // The run was already suspect before this claim.
             suspect.set(run);
         }
         return () -> {

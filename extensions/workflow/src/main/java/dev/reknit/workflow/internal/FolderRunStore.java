@@ -224,7 +224,7 @@ public final class FolderRunStore implements RunStore {
         if (found.cancelled()
                 && !found.state().hasEnded()
                 && InstanceLock.of(shard).isHeldByCurrentThread()) {
-            throw Served.stillCancelling(found); // It cannot end before this transaction does.
+            throw Served.stillCancelling(found); // The run cannot end before this transaction does.
         }
         return found;
     }

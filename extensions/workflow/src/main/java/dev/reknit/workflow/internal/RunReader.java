@@ -115,7 +115,7 @@ public interface RunReader {
 
     /** The current activity of a run. */
     enum Activity {
-        /** It is blocked or has ended, or its records are not known. */
+        /** The run is blocked or has ended, or its records are not known. */
         NONE,
         /** It waits for a free thread, or for a process that serves it. */
         QUEUED,

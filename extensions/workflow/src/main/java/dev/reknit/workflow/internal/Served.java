@@ -110,7 +110,8 @@ final class Served {
                 }
                 return new RunHandle(this, run, null);
             }
-            if (run.id().equals(withoutStart)) { // It is damaged, and its execution reports that.
+            if (run.id().equals(withoutStart)) { // The run has no start record, so it is damaged; its execution reports
+                // that.
                 return new RunHandle(this, run, null);
             }
             withoutStart = run.id();
@@ -131,7 +132,7 @@ final class Served {
         try {
             new RunHandle(this, run, null).await(CANCELLATION_WAIT);
         } catch (Exception outcome) {
-            // The next look at the store shows what has become of it.
+            // The next poll of the store shows the outcome.
         }
     }
 
@@ -177,7 +178,7 @@ final class Served {
         } catch (RuntimeException unknown) {
             if (run.state() == RunState.RUNNING) {
                 engine.releaseLater(
-                        run, new Halt(RunState.RUNNING, run.due(), "", null, null)); // It may have committed.
+                        run, new Halt(RunState.RUNNING, run.due(), "", null, null)); // The write may have committed.
             }
             throw unknown;
         }

@@ -83,7 +83,7 @@ final class StepCall implements DurableAttempts {
             try {
                 unwanted = execution.isStepUnwanted();
             } catch (StoreException outage) {
-                execution.engine.report(outage); // It must not become the outcome of the step.
+                execution.engine.report(outage); // The outage must not become the outcome of the step.
             }
             nextCancelCheck = execution.now() + TimeUnit.NANOSECONDS.toMillis(Engine.POLL_NANOS);
         }

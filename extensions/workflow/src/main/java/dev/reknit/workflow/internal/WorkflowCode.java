@@ -43,7 +43,7 @@ public enum WorkflowCode implements Condition {
             "workflow key limit",
             "continue in a new run, started from a step");
 
-    @SuppressWarnings("ImmutableEnumChecker") // Its list is unmodifiable.
+    @SuppressWarnings("ImmutableEnumChecker") // The list in the definition is unmodifiable.
     private final Definition definition;
 
     WorkflowCode(Severity severity, String message, String fields, String fix) {

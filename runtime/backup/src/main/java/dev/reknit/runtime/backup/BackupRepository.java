@@ -98,8 +98,8 @@ public final class BackupRepository implements AutoCloseable {
 
     /**
      * Identifies sources by their path and a label from now on. Without a label, a folder is identified by its path and
-     * the host name, and a store by its id. Use one where the host name changes, as in containers. A restored copy of a
-     * store is always another source than its original.
+     * the host name, and a store by its id. Use a label where the host name changes, as in containers. A restored copy
+     * of a store is never the same source as its original.
      *
      * @param label empty for none
      * @return this repository
@@ -127,7 +127,7 @@ public final class BackupRepository implements AutoCloseable {
             throw failure(what, Objects.requireNonNull(e.getCause()));
         } finally {
             if (!done) {
-                storage.discardIndex(); // It may list chunks that were not written.
+                storage.discardIndex(); // The index may list chunks that were not written.
             }
         }
     }

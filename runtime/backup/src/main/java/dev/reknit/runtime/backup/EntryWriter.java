@@ -55,7 +55,7 @@ final class EntryWriter {
         return pieces;
     }
 
-    /** Returns the bytes of the list that follow the stored chunks. */
+    /** Returns the tail of the encoded file list: the bytes that are not in a stored chunk. */
     byte[] rest() {
         ByteArrayOutputStream rest = new ByteArrayOutputStream();
         waiting.forEach(rest::writeBytes);

@@ -100,8 +100,8 @@ final class FolderBackup {
     }
 
     /**
-     * Replaces a store's files among the children by a consistent set. A store is whole or absent: a pattern such as
-     * {@code *.log} does not take its journal away.
+     * Removes a store's files from {@code children}, and backs up a consistent set of them instead. A store is included
+     * or excluded as a whole, so a pattern such as {@code *.log} does not exclude its journal.
      */
     private Map<String, Entry> addStore(Path folder, String path, Set<String> children) throws IOException {
         boolean isExcluded = Stream.concat(

@@ -173,7 +173,10 @@ final class StoreBackup {
         taken.put(part.name(), entry.with(stored.pieces()));
     }
 
-    /** Its header has a number that was drawn at random, and when it was written. */
+    /**
+     * Returns a checksum that identifies a file. It covers the header, which has a random number and the time of
+     * writing.
+     */
     private static long identity(DataFile file) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(HEADER);
         int unused = file.read(0, header);

@@ -25,10 +25,13 @@ public interface OuterTransaction extends Participant {
     /** An atomic call begins that can fail without ending the unit. */
     default void enterCall() {}
 
-    /** That call has failed without {@link #changes}: rolls back its other statements, or counts them as a change. */
+    /**
+     * Called when the nested call has failed without {@link #changes}. Rolls back its other statements, or counts them
+     * as a change.
+     */
     default void rollBackQueries() {}
 
-    /** That call has ended. */
+    /** Called when the nested call has ended. */
     default void leaveCall() {}
 
     /**

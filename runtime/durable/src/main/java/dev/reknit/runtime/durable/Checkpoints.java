@@ -147,7 +147,7 @@ public final class Checkpoints {
         return known != null ? known : durables.keyed(DurableGate.type(type));
     }
 
-    @SuppressWarnings("unchecked") // It is passed the caller's key, or one of the type of the @Key field.
+    @SuppressWarnings("unchecked") // The factory is passed the caller's key, or a key of the type of the @Key field.
     private static Function<Object, ?> untyped(Function<?, ?> factory) {
         return (Function<Object, ?>) Objects.requireNonNull(factory, "factory");
     }

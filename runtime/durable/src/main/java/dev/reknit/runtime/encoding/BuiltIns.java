@@ -59,7 +59,9 @@ enum BuiltIns {
         }
         Optional<Serializer> found = BY_NAME.get(name);
         if (found == null) {
-            found = search(name); // It initializes classes, so it must not hold a lock of the map.
+            found = search(
+                    name); // Not computeIfAbsent: the search initializes classes, so it must not hold a lock of the
+            // map.
             BY_NAME.put(name, found);
         }
         return found.orElse(null);

@@ -19,11 +19,11 @@ public final class CallShape {
     }
 
     /**
-     * Creates one.
+     * Creates the shape of a call.
      *
-     * @param method what the method is called in messages
-     * @param names of the parameters, in order
-     * @param types of the parameters: descriptors, as in class files
+     * @param method the name of the method in messages
+     * @param names the names of the parameters, in order
+     * @param types the types of the parameters, as class file descriptors
      */
     public static CallShape of(String method, List<String> names, List<String> types) {
         List<Shape.Field> fields = new ArrayList<>();

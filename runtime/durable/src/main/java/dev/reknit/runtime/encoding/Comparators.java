@@ -109,7 +109,7 @@ final class Comparators {
                         (made, from) -> {}));
     }
 
-    @SuppressWarnings("unchecked") // It compares what the collection has.
+    @SuppressWarnings("unchecked") // The stored comparator accepts the elements of its collection.
     private static @Nullable Comparator<Object> other(StateReader from) {
         return (@Nullable Comparator<Object>) from.takeReference();
     }

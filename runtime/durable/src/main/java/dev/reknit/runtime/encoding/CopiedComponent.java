@@ -26,7 +26,7 @@ record CopiedComponent(
      *
      * @throws StateReadException if the copy is unmodifiable
      */
-    @SuppressWarnings("unchecked") // It is a copy.
+    @SuppressWarnings("unchecked") // The copy has the same element types as the original.
     void complete() {
         if (sizeOf(given) == size) {
             return;

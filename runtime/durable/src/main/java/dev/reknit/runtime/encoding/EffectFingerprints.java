@@ -150,7 +150,12 @@ public final class EffectFingerprints {
             sum += term(each.getKey(), each.getValue());
         }
         for (Object each : added) {
-            sum += labels.isSmall(each) ? 0 : term(each, labels.parts(each, true)); // Its holder covers a small one.
+            sum += labels.isSmall(each)
+                    ? 0
+                    : term(
+                            each,
+                            labels.parts(
+                                    each, true)); // A small object is covered by the term of the object that holds it.
         }
         return sum;
     }

@@ -66,7 +66,7 @@ final class LibraryTables {
                 set.clear();
             }
         } catch (UnsupportedOperationException unmodifiable) {
-            return; // It may be a view of a table that is refilled.
+            return; // An unmodifiable collection may be a view of another table, which is refilled itself.
         }
         insertions.forEach(Runnable::run);
     }

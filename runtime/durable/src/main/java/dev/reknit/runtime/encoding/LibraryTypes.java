@@ -111,7 +111,10 @@ final class LibraryTypes {
                 : "which extends " + base.getName() + " and inherits its state";
     }
 
-    /** Returns the serializer that reads a stored description, which may be of another kind than the class gets today. */
+    /**
+     * Returns the serializer for a stored descriptor, whose kind may differ from that of the class's current
+     * serializer.
+     */
     static Serializer stored(Serializer today, Descriptor then) {
         Form form = Form.of(then);
         if (today instanceof RefusedSerializer || today.descriptor().equals(then)) {

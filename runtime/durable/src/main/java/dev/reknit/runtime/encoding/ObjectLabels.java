@@ -217,7 +217,7 @@ final class ObjectLabels {
     static int size(Object object) {
         Descriptor type = Serializers.of(object).descriptor();
         if (type.kind() != Kind.BUILT_IN) {
-            return 0; // It may implement Collection, but its elements are behind its fields.
+            return 0; // Such an object may implement Collection, but its elements are reached through its fields.
         } else if (object instanceof Collection<?> collection) {
             return collection.size();
         } else if (object instanceof Map<?, ?> map) {

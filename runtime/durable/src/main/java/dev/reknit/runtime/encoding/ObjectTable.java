@@ -631,7 +631,7 @@ public final class ObjectTable extends Numbers {
     /** Returns whether an object is savable, and can change without reporting it. */
     public boolean changesUnnoticed(Object object) {
         if (object instanceof TrackedCollection) {
-            return true; // It is exposed only as a whole, or where it cannot record its changes.
+            return true; // A tracked collection is exposed only as a whole, or where it cannot record its changes.
         }
         Serializer serializer = Serializers.of(object);
         Descriptor type = serializer.descriptor();

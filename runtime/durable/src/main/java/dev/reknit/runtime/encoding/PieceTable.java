@@ -129,7 +129,7 @@ final class PieceTable {
     List<Integer> cuts() {
         ElementBlock all = flatten();
         if (type.equals(BitSetSerializer.ONLY.descriptor())) {
-            return List.of(all.bytes.length); // It is read in one piece.
+            return List.of(all.bytes.length); // A BitSet is read in one piece.
         }
         List<Integer> ends = new ArrayList<>();
         int index = 0;

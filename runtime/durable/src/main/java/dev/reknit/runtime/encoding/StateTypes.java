@@ -125,7 +125,7 @@ public final class StateTypes {
         if (today instanceof CodecSerializer
                 && descriptor.kind() != Kind.CODEC
                 && CapturableTypes.hasLibraryState(type)) {
-            today = LibraryTypes.serializer(type); // It was saved before it had a codec.
+            today = LibraryTypes.serializer(type); // The value was saved before its class had a codec.
         }
         boolean isLibrary = today instanceof FormSerializer || today instanceof FieldsSerializer;
         return checked(isLibrary ? LibraryTypes.stored(today, descriptor) : today, descriptor);

@@ -150,7 +150,10 @@ final class GradientLimit {
         return limit() != before;
     }
 
-    /** Returns whether concurrency and latency are both rising. That is no burst, whose slow attempts end as it ebbs. */
+    /**
+     * Returns whether concurrency and latency are both rising. This distinguishes overload from a burst, whose slow
+     * attempts end while concurrency is already falling.
+     */
     private boolean isPilingUp(int running) {
         return running > TOLERANCE * runningAtStart
                 && window.count() > 0

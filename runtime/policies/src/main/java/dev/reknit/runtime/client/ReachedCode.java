@@ -179,7 +179,7 @@ public record ReachedCode(
             if (!walk.leavesThread) {
                 return "";
             }
-            // Its own lambdas may reach the executor as the arguments of another method.
+            // The method's own lambdas may reach the executor as the arguments of another method.
             Walk elsewhere = new Walk(method.getDeclaringClass(), declarations);
             elsewhere.ahead.addAll(own);
             elsewhere.ahead.addAll(walk.handedOver);

@@ -42,7 +42,7 @@ public final class RequestMethods {
             "org\\.springframework\\.web\\.client\\.Rest(?:Template|Operations)#(" + VERBS + ")(?:For\\w+)?",
             "okhttp3\\.Request\\$Builder#(" + VERBS + ")(?:\\$default)?",
             "org\\.apache\\.hc\\.[\\w.]*(?:RequestBuilder|fluent\\.Request)#(" + VERBS + ")",
-            // Other clients are known only by their POST, so that a GET beside it proves nothing.
+            // For other clients only POST and PATCH are recognized, so finding a GET as well proves nothing.
             "org\\.apache\\.http\\.client\\.methods\\.Http(Post|Patch)#<init>",
             "(?:org\\.apache\\.http|jakarta\\.ws\\.rs|javax\\.ws\\.rs|reactor\\.netty)\\.[\\w.$]+#((?i:post|patch))",
             "org\\.apache\\.hc\\.client5\\.http\\.classic\\.methods\\.Http((?i:" + VERBS + "))#<init>"));

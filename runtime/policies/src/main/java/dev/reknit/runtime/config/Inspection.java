@@ -44,7 +44,7 @@ final class Inspection {
         } catch (ClassNotFoundException missing) {
             throw new IllegalArgumentException("there is no class " + key.type(), missing);
         } catch (LinkageError cannotBeLookedAt) {
-            // That is reported when the plan of its method is built.
+            // The error is reported when the plan of the method is built.
         }
     }
 

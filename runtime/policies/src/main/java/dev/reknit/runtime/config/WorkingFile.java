@@ -59,7 +59,7 @@ final class WorkingFile {
         return settings;
     }
 
-    /** Returns null if the file is absent, or if settings from it are in effect. */
+    /** Returns why the file could not be read; null if it is absent, or if settings from it are in effect. */
     @Nullable
     UnreadFile unread() {
         return unread;

@@ -220,7 +220,7 @@ public final class FolderLeaseStore implements LeaseStore {
         return LockFile.peek(folder.resolve(FLOOR)).token();
     }
 
-    /** Returns false if another sweep is doing the same. */
+    /** Raises the lower bound of future tokens. Returns false if another sweep is doing the same. */
     private boolean raiseFloor(long token) throws IOException {
         try (LockFile turn = LockFile.open(folder.resolve(FLOOR + SUFFIX))) {
             if (turn == null || !turn.tryLock()) {

@@ -53,7 +53,7 @@ final class LeaderOnlyPolicy implements Policy {
         return Admission.DETOUR;
     }
 
-    /** Returns null if another process leads, or the lock store cannot be used. */
+    /** Acquires the leader's lease. Returns null if another process leads, or the lock store cannot be used. */
     private @Nullable Lease acquire() {
         try {
             return LeaseRegistry.of(environment)

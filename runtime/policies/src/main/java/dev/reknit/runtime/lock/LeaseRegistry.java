@@ -43,7 +43,10 @@ public final class LeaseRegistry implements AutoCloseable {
     private final StoresInUse inUse = new StoresInUse();
     private @Nullable LeaseStore store;
 
-    /** Whether the application supplies the store. The configured one would not exclude the same processes. */
+    /**
+     * Whether the store was passed to {@link #use}. If so, the configured store must not replace it after it is closed,
+     * because other processes do not take their locks there.
+     */
     private boolean wasSupplied;
 
     /** Registered only while the store is open, so that the application can be unloaded after closing it. */
@@ -75,7 +78,7 @@ public final class LeaseRegistry implements AutoCloseable {
     }
 
     /**
-     * Holds locks until the end of one more kind of transaction. Idempotent.
+     * Registers a kind of transaction, so that a lock acquired in one is held until it ends. Idempotent.
      *
      * @hidden Internal; not part of the API.
      */
@@ -93,7 +96,10 @@ public final class LeaseRegistry implements AutoCloseable {
         defaultLocation.storeBound(name, locks);
     }
 
-    /** Running calls still exclude later ones, by their files in the temporary folder. */
+    /**
+     * Closes the default lock store if its location is outdated. Running calls still exclude later ones through their
+     * lock files in the temporary folder.
+     */
     private void closeIfOutdated() {
         if (defaultLocation.isOutdated()) {
             close();
@@ -109,7 +115,8 @@ public final class LeaseRegistry implements AutoCloseable {
     }
 
     /**
-     * Makes future tokens of a lease exceed one that an object store has seen, possibly from another lock store.
+     * Ensures that future fencing tokens of a lease exceed the given token, which an object store has seen and which
+     * may come from another lock store.
      *
      * @hidden Internal; not part of the API.
      */
@@ -129,7 +136,7 @@ public final class LeaseRegistry implements AutoCloseable {
         NamedLock known = entry == null ? null : entry.get();
         if (known == null) {
             known = new NamedLock(lease, store(loader), environment);
-            locks.remove(lease); // Or put would keep the old key object.
+            locks.remove(lease); // Otherwise put would keep the old key object.
             locks.put(lease, new WeakReference<>(known));
         }
         return known;

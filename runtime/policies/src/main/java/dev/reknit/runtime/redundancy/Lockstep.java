@@ -28,7 +28,7 @@ final class Lockstep {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // all instances of a field understand one form
+        @SuppressWarnings("unchecked") // All instances of a field use the same state type.
         public void copy(Object from, Object to) throws Exception {
             ((Stateful<Object>) to).restore(((Stateful<?>) from).checkpoint());
         }
@@ -80,7 +80,7 @@ final class Lockstep {
                         .orElse(witness);
     }
 
-    /** A call had a majority. */
+    /** Records that a call had a majority, and marks all other instances as behind. */
     void agreed(Roster roster, BitSet majority) {
         disputed = false;
         witness = roster.record(majority.nextSetBit(0));

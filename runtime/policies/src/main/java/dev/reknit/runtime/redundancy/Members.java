@@ -99,7 +99,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
         }
     }
 
-    @SuppressWarnings("unchecked") // The factory takes the names that the task lists.
+    @SuppressWarnings("unchecked") // Safe: the factory is only given names of type K.
     private <K> Members(
             String source,
             Callable<? extends Collection<? extends K>> names,
@@ -155,7 +155,10 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
         return new Members<>(host, () -> sorted(InetAddress.getAllByName(host)), make, Duration.ofSeconds(10));
     }
 
-    /** Name servers rotate their answers, which would change the first instance at each reading. */
+    /**
+     * Sorts addresses, because name servers rotate their answers, which would change the first instance at each
+     * refresh.
+     */
     static List<InetAddress> sorted(InetAddress... addresses) {
         return Arrays.stream(addresses)
                 .sorted(Comparator.comparing((InetAddress each) -> each.getAddress().length)
@@ -178,7 +181,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
      *
      * @throws IllegalStateException if the list could never be read, or this object is closed
      */
-    @SuppressWarnings("unchecked") // The factory created them.
+    @SuppressWarnings("unchecked") // Safe: the factory created every instance as a T.
     public List<T> current() {
         return (List<T>) listing().instances();
     }
@@ -260,7 +263,8 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
 
     private void refreshWithTimeout(Environment environment, CompletableFuture<Listing> result) {
         DetachedAttempt attempt = new DetachedAttempt(CapturedContext.of(environment, make.getClass()), () -> {
-            // Clients find their drivers and providers through it. The captured context restores the previous one.
+            // Clients find their drivers and providers through the context class loader. The captured context restores
+            // the previous loader.
             Thread.currentThread().setContextClassLoader(make.getClass().getClassLoader());
             refresh(environment, result);
             return null;

@@ -296,7 +296,10 @@ final class OutlierDetector {
         return enough ? eject(entry, group, now) : null;
     }
 
-    /** Ejects an instance for another reason than failures in a row; null if it is ejected or may not be. */
+    /**
+     * Ejects an instance for a reason other than consecutive failures. Returns null if it is already ejected, or must
+     * not be ejected.
+     */
     synchronized @Nullable Ejection eject(Object instance, Object[] group, long now) {
         Entry entry = findOrAdd(instance, group);
         Ejection ejection = eject(entry, group, now);

@@ -28,7 +28,7 @@ public final class CallMarks {
     }
 
     /**
-     * Takes over from the fast path, on its thread.
+     * Returns the marks of a call that is leaving the fast path. Must be called on the thread of its first attempt.
      *
      * @param repeats whether the call may be repeated, so that it needs a mark even if it began without one
      */
@@ -41,7 +41,7 @@ public final class CallMarks {
         return new CallMarks(name, repeats && AttemptMark.isUsed() ? stack.inherit() : null, false);
     }
 
-    /** Drops the mark of the first attempt, because that was not made. */
+    /** Discards the mark of the first attempt, because that attempt never ran. */
     public synchronized void forgetAttempt() {
         end();
         attempt = null;

@@ -8,18 +8,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recent failures of non-idempotent calls that may have been executed. They reach an enclosing call even from the
- * application's own threads, which have no {@link AttemptMark} of it. Thread-safe.
+ * Records the recent exceptions of non-idempotent calls that may have been executed. An enclosing call can look up such
+ * an exception even if it came from an application thread, which has no {@link AttemptMark} for that call. Thread-safe.
  */
 public final class DoubtfulFailures {
-    /** Long enough for a failure to reach the enclosing calls. It expires because some programs reuse exceptions. */
+    /**
+     * How long an entry is valid: long enough for the exception to reach the enclosing calls. Entries expire because
+     * some programs reuse exception objects.
+     */
     private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final Map<Throwable, Doubt> DOUBTS = Collections.synchronizedMap(new WeakHashMap<>());
 
     private static volatile boolean any;
 
-    /** @param inner the doubt of a call further in that had the same failure */
+    /**
+     * A failed call that may have been executed.
+     *
+     * @param inner the entry of a nested call that failed with the same exception
+     */
     private record Doubt(
             long sinceNanos,
             boolean recognized,
@@ -35,10 +42,11 @@ public final class DoubtfulFailures {
     /**
      * Records the failure of a call.
      *
-     * @param recognized whether a classifier of the call has judged it; if not, that of an enclosing call may
+     * @param recognized whether a classifier of the call has classified the failure; if not, a classifier of an
+     *     enclosing call may do so
      */
     public static void add(Throwable failure, boolean recognized, CallMarks marks) {
-        // One without a stack trace may be a singleton, as in Netty, that unrelated calls throw too.
+        // An exception without a stack trace may be a singleton, as in Netty, that unrelated calls throw too.
         if (failure.getStackTrace().length > 0) {
             DOUBTS.compute(failure, (same, before) -> {
                 boolean nested = before != null && before.isRecent() && marks.executed() != null;
@@ -54,7 +62,10 @@ public final class DoubtfulFailures {
         return !any;
     }
 
-    /** Returns whether a failure is in doubt. If the test resolves the doubt, the call's marks are retracted. */
+    /**
+     * Returns whether the exception comes from a non-idempotent call that may have been executed. If no classifier has
+     * recognized it and {@code showsNotExecuted} accepts it, retracts the marks of that call and returns false.
+     */
     public static boolean isInDoubt(Throwable failure, Predicate<Throwable> showsNotExecuted) {
         Doubt doubt = DOUBTS.get(failure);
         if (doubt == null || !doubt.isRecent()) {

@@ -2,7 +2,10 @@ package dev.reknit.runtime.repeat;
 
 /** Keeps the {@link AttemptMark}s for the first attempts of one method or pool, without allocating. Thread-safe. */
 public final class FirstAttempts {
-    /** A call that began before marks were used looks like no call at all, so the first calls assume that there is one. */
+    /**
+     * The number of initial calls that assume an enclosing call, because one that began before marks were in use cannot
+     * be detected.
+     */
     private static final int EARLY_CALLS = 64;
 
     private final String name;
@@ -11,17 +14,21 @@ public final class FirstAttempts {
     /** Not volatile: a lost update only adds an early call. */
     private int calls;
 
-    /** How the calls of a method affect the calls around them. */
+    /** How the calls of a method affect the calls that enclose them. */
     public enum Effect {
-        /** They are idempotent. */
+        /** The calls are idempotent, and set no mark. */
         NONE,
-        /** Their arguments or their code decide. */
+        /** Whether a call is idempotent depends on its arguments or its code. */
         DEPENDS,
-        /** They are not idempotent. */
+        /** The calls are not idempotent, and always mark the enclosing calls. */
         MARKS
     }
 
-    /** @param name the name of the method or pool, which no other has */
+    /**
+     * Creates the marks of a method or pool.
+     *
+     * @param name the unique name of the method or pool
+     */
     public FirstAttempts(String name, Effect effect) {
         this.name = name;
         this.effect = effect;
@@ -35,7 +42,8 @@ public final class FirstAttempts {
     /**
      * Begins a first attempt. Either {@link #leave} or {@link CallMarks#resume} must follow on this thread.
      *
-     * @return false if the attempt must not be made before its {@link CallMarks} have decided
+     * @return true if the attempt may run now; false if the caller must leave the fast path and check with
+     *     {@link CallMarks} first
      */
     public boolean enter() {
         MarkStack stack = MarkStack.ofThread();
@@ -48,7 +56,10 @@ public final class FirstAttempts {
         return starts || effect == Effect.NONE;
     }
 
-    /** Returns whether a call marks the calls around it without being examined, as it may if there are none. */
+    /**
+     * Returns whether a call is marked as non-idempotent without examining it. That is the case if the method is never
+     * idempotent, or if there is no enclosing call that the mark could affect.
+     */
     public boolean marksUnseen() {
         return effect == Effect.MARKS || (MarkStack.ofThread().isEmpty() && !isEarly());
     }

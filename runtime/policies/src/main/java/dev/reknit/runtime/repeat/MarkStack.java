@@ -79,7 +79,7 @@ final class MarkStack {
         return started[top];
     }
 
-    /** Pops the top mark for a call that goes on. */
+    /** Pops and returns the top mark, for a call that continues outside the fast path. */
     AttemptMark take() {
         AttemptMark taken = top().share();
         methods[top] = null;

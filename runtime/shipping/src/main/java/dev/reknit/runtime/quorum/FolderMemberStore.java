@@ -54,7 +54,10 @@ final class FolderMemberStore implements MemberStore {
             return null;
         }
         if (!version.name.equals(synced.get(cell))) {
-            SharedFiles.sync(number(version.name) == 1 ? folder : path(cell)); // Its writer may not have synced yet.
+            SharedFiles.sync(
+                    number(version.name) == 1
+                            ? folder
+                            : path(cell)); // The process that wrote this version may not have fsynced it yet.
             synced.put(cell, version.name);
         }
         return version.bytes;

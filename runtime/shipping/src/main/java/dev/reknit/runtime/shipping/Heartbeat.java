@@ -57,7 +57,7 @@ record Heartbeat(
         }));
     }
 
-    /** Returns null if it is missing or damaged. */
+    /** Reads the heartbeat of a token. Returns null if it is missing or damaged. */
     static @Nullable Heartbeat read(Site site, long token) throws IOException {
         byte[] bytes = site.read(PREFIX + token);
         if (bytes == null) {

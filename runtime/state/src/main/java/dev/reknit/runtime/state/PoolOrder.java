@@ -68,7 +68,7 @@ public final class PoolOrder {
         pools.remove(pool);
     }
 
-    /** Returns false if no call has to reserve anything. */
+    /** Returns whether any environment has a pool; if not, no call has to reserve a connection. */
     public static boolean isUsed() {
         return isUsed;
     }

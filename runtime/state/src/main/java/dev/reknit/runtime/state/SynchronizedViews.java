@@ -36,7 +36,7 @@ final class SynchronizedViews {
         }
         Object known = Sources.CACHE.getIfPresent(object);
         if (known == null) {
-            known = find(object); // It takes the view's monitor, so it must not hold a lock of the cache.
+            known = find(object); // find() takes the view's monitor, so it must not run under a lock of the cache.
             Sources.CACHE.put(object, known);
         }
         return known;

@@ -33,7 +33,8 @@ public final class TouchLog {
         @Override
         protected Boolean computeValue(Class<?> type) {
             if (type.isHidden() && Serializable.class.isAssignableFrom(type)) {
-                return false; // It may be a method reference, which keeps its target for the sake of its serial form.
+                return false; // The class may be a serializable method reference, which keeps its original target to
+                // preserve its serial form.
             }
             try {
                 return hasMarker(type.isHidden() || type.isInterface() ? type.getNestHost() : type);

@@ -23,7 +23,7 @@ public final class Verification {
 
     private static final Map<Environment, Level> OF_TESTS = new ConcurrentHashMap<>();
 
-    /** The only cost of a call while no environment verifies. */
+    /** Whether any environment has verification enabled. If none has, reading this flag is the only cost of a call. */
     private static volatile boolean anywhere = OF_PROCESS != Level.OFF;
 
     /** How much is checked. */
@@ -68,7 +68,10 @@ public final class Verification {
         return anywhere && level(Environment.current()) != Level.OFF;
     }
 
-    /** Returns whether the objects of a store get fallback comparisons. */
+    /**
+     * Returns whether small objects of a store may be compared in full to find changes that tracking missed; false at
+     * {@link Level#STRICT}.
+     */
     public static boolean allowsFallbacks(Environment ofStore) {
         return !anywhere || (level(ofStore) != Level.STRICT && level(Environment.current()) != Level.STRICT);
     }

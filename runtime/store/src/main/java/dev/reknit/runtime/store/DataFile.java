@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
  */
 public interface DataFile extends AutoCloseable {
     /**
-     * Writes all that remains in the buffer, which has no remainder afterwards. The file grows where needed; what was never
-     * written reads as 0. After an exception any part of it may have been written.
+     * Writes all remaining bytes of the buffer. The file grows as needed; bytes that were never written read as 0.
+     * After an exception, any part of the data may have been written.
      */
     void write(long position, ByteBuffer data) throws IOException;
 

@@ -205,7 +205,10 @@ final class JournalRepair {
         }
     }
 
-    /** A copy that goes on after a clean end is of a future that a restore has abandoned. */
+    /**
+     * Returns whether a segment ends with a clean close. Records that a copy has beyond that point belong to a history
+     * that a restore has abandoned.
+     */
     private boolean endsCleanly(long first) throws IOException {
         try (SegmentMerge merge = new SegmentMerge(headerFor(first), Long.MAX_VALUE, secrets)) {
             return addOwn(merge, first) && merge.end() >= reach;

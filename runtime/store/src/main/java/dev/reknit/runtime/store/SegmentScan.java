@@ -88,7 +88,7 @@ record SegmentScan(
                                 + " were durable");
     }
 
-    /** Returns this scan, marked as damaged if it belongs to another log than the previous segment. */
+    /** Returns this scan, marked as damaged if its segment and the previous one belong to different logs. */
     SegmentScan after(SegmentScan before) {
         boolean other = header != null && before.header != null && header.id() != before.header.id();
         return other

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * to begin a segment, callers therefore leave the segment alone. Thread-safe.
  */
 final class StagedRecords {
-    /** Bounds what concurrent transactions write twice. */
+    /** Limits the bytes that concurrent transactions write twice. */
     private static final int MAX_BYTES = 256 << 10;
 
     private final Waiters waiters;

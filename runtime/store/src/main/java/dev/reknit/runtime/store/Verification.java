@@ -41,8 +41,8 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
     }
 
     /**
-     * The position that the log must reach is determined before the log is read, since a running application writes
-     * both.
+     * Verifies scanned segments. The position that the log must reach, {@code promised}, must be determined before the
+     * scan, since a running application writes both snapshots and the log.
      */
     private static Verification of(long promised, List<SegmentScan> scans, Folder folder, Reading reading)
             throws IOException {
@@ -76,7 +76,10 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
                         + " that existed then cannot be recovered");
     }
 
-    /** Returns the same for a store whose packs, damaged or not, account for the pruned log. */
+    /**
+     * Returns a copy without the flaw that no checkpoint covers the start of the log. For a store whose packs, damaged
+     * or not, account for the pruned log.
+     */
     public Verification withPackedStart() {
         return new Verification(
                 first,
@@ -86,7 +89,8 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
     }
 
     /**
-     * An erasure begins a segment with a closing mark. It may have deleted the checkpoint that covered the pruned log.
+     * Returns whether a segment begins with a closing mark, as it does after an erasure. The erasure may have deleted
+     * the checkpoint that covered the pruned log.
      */
     private static boolean showsErasure(Folder folder, List<SegmentScan> scans) throws IOException {
         for (SegmentScan each : scans) {
@@ -129,7 +133,7 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
                     whole.add(read.snapshot());
                 }
             } catch (NoSuchFileException gone) {
-                // Whoever has the store open has deleted it.
+                // The process that has the store open has deleted the snapshot.
             }
         }
         return whole;
@@ -150,7 +154,10 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
         return flaws.stream().anyMatch(Flaw::isDamage);
     }
 
-    /** All segments, rising; one that is of another log than the one before it is damaged. */
+    /**
+     * Scans all segments in ascending order. A segment that belongs to a different log than its predecessor is reported
+     * as damaged.
+     */
     static List<SegmentScan> scans(Folder folder, Reading reading) throws IOException {
         List<Long> firsts = Segments.in(folder);
         List<SegmentScan> scans = new ArrayList<>();

@@ -5,7 +5,7 @@ import dev.reknit.Journaled;
 import dev.reknit.Step;
 import org.springframework.stereotype.Component;
 
-/** A durable bean: it goes on counting when the shop is started again. */
+/** A durable bean: its count survives a restart of the shop. */
 @Component
 @Checkpointed(every = 100)
 class Visits {

@@ -5,7 +5,7 @@ import java.util.UUID;
 
 /** A helper of journaled methods that is no part of any state. */
 final class Ids {
-    /** Drawn when the first call needs the class, which takes nothing from what that call draws. */
+    /** Generated when the first call initializes the class, without consuming that call's random numbers. */
     static final UUID OF_PROCESS = UUID.randomUUID();
 
     enum Style {

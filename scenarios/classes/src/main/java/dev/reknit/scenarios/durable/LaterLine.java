@@ -1,6 +1,6 @@
 package dev.reknit.scenarios.durable;
 
-/** Extends what orders own; named by no field. */
+/** A subclass of a type that orders contain. No field is declared with this type. */
 public class LaterLine extends Line {
     private final Side side;
 

@@ -3,7 +3,7 @@ package dev.reknit.scenarios.methods;
 import dev.reknit.Retry;
 import dev.reknit.scenarios.Script;
 
-/** Generic parent classes; what overrides their methods has bridges. */
+/** Generic superclasses; the methods that override theirs have bridge methods. */
 public abstract class Source<T> {
     public abstract T next(T after, Script script);
 

@@ -89,7 +89,7 @@ public final class PendingCalls implements ReplicatedState.Listener {
     static final class Unsaved {
         private final WeakReference<Object> result;
 
-        @SuppressWarnings("UnusedVariable") // It keeps the result reachable.
+        @SuppressWarnings("UnusedVariable") // The field keeps the result reachable.
         private volatile @Nullable Object untaken;
 
         private Unsaved(Object result) {

@@ -87,7 +87,7 @@ public final class Membership {
         askLeader(Request.ADMIT, admission(peer, true));
         long deadline = System.nanoTime() + settings.answerTimeout().toNanos();
         while (!reports.of(peer).votes() && deadline - System.nanoTime() > 0) {
-            LockSupport.parkNanos(RETRY_NANOS); // It learns of it last.
+            LockSupport.parkNanos(RETRY_NANOS); // The promoted member is the last to learn of its promotion.
         }
     }
 

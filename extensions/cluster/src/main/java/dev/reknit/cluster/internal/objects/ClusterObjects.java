@@ -218,7 +218,7 @@ public final class ClusterObjects {
             return null;
         }
         checkNotRenamed(replica, method);
-        if (!imports && former.wasRecovered(object)) { // Its initial state is the data that was removed.
+        if (!imports && former.wasRecovered(object)) { // The replica's initial state is the data that was removed.
             state.close(replica);
         }
         LiveReplica live = live(replica, method);

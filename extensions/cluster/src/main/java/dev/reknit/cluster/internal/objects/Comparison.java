@@ -204,7 +204,7 @@ public final class Comparison {
                     connections.ask(peer, Request.HASHES, to -> to.writeLong(index), settings.answerTimeout()));
             known.put(peer, Wire.read(answer, from -> Hashes.read(index, from)));
         } catch (RequestException notYet) {
-            // It is asked again.
+            // The peer will be asked again.
         }
     }
 

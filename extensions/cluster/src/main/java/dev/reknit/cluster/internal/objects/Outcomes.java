@@ -29,22 +29,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives all members one outcome of each call. Nothing assumes that members compute the same, since any input may differ:
- * code, settings, environment or libraries.
+ * Ensures that all members agree on the outcome of each call. Members may compute different outcomes, since their code,
+ * settings, environment or libraries may differ.
  *
  * <ol>
- *   <li>A call in the log waits for a <i>decision</i> ({@link Decisions}).
- *   <li>The member of the first waiting call executes all that wait, and appends their results and a fingerprint of their
- *       effect as a proposal ({@code Trials}). It adds the state if that is small. If no proposal arrives, another member
- *       makes one.
- *   <li>The first proposal in the log is the decision, and callers get its results. So a majority has the outcome on disk
- *       before a call returns.
- *   <li>Every other instance executes the calls, and commits them only if they have that effect. The same holds for a
- *       replay after a restart. Otherwise it loads the recorded state, or copies the state from a member that has it.
- *       Until then it serves neither calls nor reads of the object.
+ *   <li>A call in the log waits until its outcome is recorded, which is called a <i>decision</i> ({@link Decisions}).
+ *   <li>The member that submitted the first waiting call executes all waiting calls. It appends a proposal
+ *       ({@code Trials}) with their results, a fingerprint of their effect, and the state if that is small. If no
+ *       proposal arrives, another member makes one.
+ *   <li>The first proposal in the log is the decision, and callers get its results. So a majority has the outcome on
+ *       disk before a call returns.
+ *   <li>Every other instance executes the calls, and commits them only if their effect matches the fingerprint. The
+ *       same holds for a replay after a restart. On a mismatch, it loads the recorded state, or copies the state from a
+ *       member that has it. Until then it serves neither calls nor reads of the object.
  * </ol>
  *
- * <p>This class does the waiting, the takeover of proposals and the copying. Thread-safe.
+ * <p>This class waits for decisions, proposes in place of a member that does not, and copies states. Thread-safe.
  */
 public final class Outcomes implements Calls.OutcomeWaits {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);

@@ -50,7 +50,7 @@ public final class Snapshots {
             write();
         } else {
             compaction.compactSmall();
-            purgeBehindLatest(); // It may be from the last shutdown.
+            purgeBehindLatest(); // The latest snapshot may be from the last shutdown.
         }
     }
 

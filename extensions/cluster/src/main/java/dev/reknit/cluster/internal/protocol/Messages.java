@@ -16,7 +16,10 @@ public final class Messages {
         return object.key() == null ? object.name() : object.name() + " \"" + object.key() + "\"";
     }
 
-    /** Explains, as the predicate of a sentence about a member, that it cannot get the outcome of a call. */
+    /**
+     * Returns the message that a member cannot obtain the recorded outcome of a call. The text starts with a verb, and
+     * the caller prepends the member's name.
+     */
     public static String gap(Member object, long place) {
         return "computes another outcome for " + text(object) + " than the call of entry " + place
                 + " had, and has not got the state from another member. Start the members that are down. If none has it,"

@@ -161,7 +161,7 @@ public final class MemberFolder implements AutoCloseable {
             to.flush();
             bytes.getFD().sync();
         } catch (IOException | RuntimeException failure) {
-            Files.deleteIfExists(unfinished); // It may have taken the last free space.
+            Files.deleteIfExists(unfinished); // The partial file may have used up the free space.
             throw failure;
         }
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -209,7 +209,9 @@ public final class Node implements AutoCloseable {
     /** Creates the Raft group locally: with this member as its only voter, or empty until the leader admits it. */
     public synchronized void enter(boolean alone, long clusterGeneration) throws IOException {
         if (alone && division() != null) {
-            Path unused = startAsNewMember(); // It has begun a group before, and has crashed before its first entry.
+            Path unused =
+                    startAsNewMember(); // This member created a group earlier, but crashed before writing its first
+            // entry.
         }
         if (division() == null) {
             folder.join(clusterGeneration);

@@ -24,11 +24,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This member's copy of one object: an encoded state, the calls since then, and the application's instance if there is
- * one. Without an instance the object is <i>passive</i>, and {@code Compaction} folds its calls into the state.
+ * one. Without an instance the object is <i>passive</i>, and {@code Compaction} folds its calls into the state. The
+ * <i>place</i> of a call is its index in the Raft log.
  *
  * <p>The state and the instance hold only outcomes that the log has recorded. The instance therefore halts before a
  * call that waits for a decision, and before one whose recorded outcome it cannot reproduce (a <i>gap</i>), until
- * {@code Outcomes} moves it on. Guarded by the monitor of the {@link ReplicatedState}, except for the volatile fields.
+ * {@code Outcomes} lets it continue. Guarded by the monitor of the {@link ReplicatedState}, except for the volatile
+ * fields.
  */
 public final class ObjectState {
     /** Larger states are encoded only for snapshots and comparisons. */
@@ -59,13 +61,15 @@ public final class ObjectState {
     /** The size of the state when it was last encoded. */
     private int stateBytes;
 
-    /** Rises when the history is rewritten, which invalidates states computed from it. */
+    /** Incremented when the history is rewritten, which invalidates states computed from it. */
     private int revision;
 
     private boolean saveFailed;
     private boolean standInFailed;
 
-    /** Whether it was removed, or replaced by a snapshot. Its instance then belongs to its successor. */
+    /**
+     * Whether this copy was removed, or replaced by a snapshot. The instance then belongs to the copy that replaced it.
+     */
     private boolean retired;
 
     private @Nullable LiveReplica live;
@@ -77,10 +81,10 @@ public final class ObjectState {
     /** Whether the instance has executed calls since it loaded the state. */
     private boolean evolved;
 
-    /** How many of the later calls the instance holds. */
+    /** The number of calls in {@link #later} that the instance has executed. */
     private int reached;
 
-    /** The place of the first call that the instance does not hold. */
+    /** The place of the first call that the instance has not executed. */
     private volatile long haltedAt = Decisions.NONE;
 
     /** Completes when {@link #haltedAt} is next set; null while nobody waits. */
@@ -91,13 +95,13 @@ public final class ObjectState {
 
     private volatile long overruledNanos;
 
-    /** When the first undecided call became the first. */
+    /** The time since which the first undecided call has been next in line for a decision. */
     private volatile long undecidedNanos = System.nanoTime();
 
     /** Whether the instance has failed to reproduce an outcome since that was last reported. */
     private boolean differs;
 
-    /** Completes when it is repaired; null unless it has diverged. */
+    /** Completes when the object is repaired; null unless it has diverged. */
     private volatile @Nullable CompletableFuture<Boolean> repaired;
 
     private volatile boolean unconfirmed;
@@ -128,11 +132,11 @@ public final class ObjectState {
     }
 
     /**
-     * The object up to its last decided call, for use without the monitor.
+     * A view of the object up to its last decided call, for use without the monitor.
      *
      * @param recorded the outcomes of the last calls in {@code saved}; any before them predate recorded outcomes
-     * @param executed whether an instance of the application executed its last call here
-     * @param answered ranks the members by who last gave a result to a caller
+     * @param executed whether an instance of the application executed the last call on this member
+     * @param answered a rank that is highest on the member that most recently returned a result to a caller
      */
     public record View(
             ObjectState of,
@@ -165,24 +169,24 @@ public final class ObjectState {
         return decisions;
     }
 
-    /** Returns whether it is certain that no object with its key was removed before it. */
+    /** Returns whether it is certain that no earlier object with the same key was removed. */
     public boolean isOriginal() {
         return original;
     }
 
-    /** Returns null unless it has stopped. */
+    /** Returns the reason why the object has stopped, or null if it has not. */
     public @Nullable Stuck stuck() {
         return stuck;
     }
 
-    /** Returns the repair to wait for; null unless it has diverged. */
+    /** Returns a future that completes when the object is repaired; null unless it has diverged. */
     public @Nullable CompletableFuture<Boolean> repaired() {
         return repaired;
     }
 
     /**
-     * Returns whether a snapshot has left it calls without a recorded outcome, and the other members were not yet asked
-     * for their result. The application's code may have changed since those calls returned.
+     * Returns whether a snapshot contained calls of this object without a recorded outcome, and the other members were
+     * not yet asked for their result. The application's code may have changed since those calls returned.
      */
     public boolean isUnconfirmed() {
         return unconfirmed;
@@ -192,7 +196,7 @@ public final class ObjectState {
         unconfirmed = value;
     }
 
-    /** Returns whether it has calls from before the cluster recorded outcomes. */
+    /** Returns whether the object has calls from before the cluster recorded outcomes. */
     boolean hasUnrecordedCalls() {
         return hasCalls() && later.get(0).index() < decisions.recordedFrom();
     }
@@ -208,7 +212,9 @@ public final class ObjectState {
         reload();
     }
 
-    /** The caller holds the instance's lock, and has drained its backlog. */
+    /**
+     * Saves the state, and detaches the instance. The caller holds the instance's lock, and has drained its backlog.
+     */
     void detach() {
         save();
         live = null;
@@ -218,7 +224,7 @@ public final class ObjectState {
         haltAt(Decisions.NONE);
     }
 
-    /** Notes that it was removed or replaced, and wakes all who wait for it. */
+    /** Marks this copy as removed or replaced, and wakes all threads that wait for it. */
     void retire() {
         retired = true;
         endDivergence();
@@ -244,11 +250,11 @@ public final class ObjectState {
         }
     }
 
-    /** Brings the instance as close to a place as it can get, and returns whether it can be used. */
+    /** Executes as many calls up to {@code upTo} as possible, and returns whether the instance can be used. */
     private boolean advance(LiveReplica instance, Replica replica, long upTo) {
         long place = 0;
         try {
-            // Writes that no call has made are discarded.
+            // An instance that was modified outside of a call is reloaded, which discards those writes.
             while (stale || (isUsable() && (replica.isSpoiled() || nextPlace() <= upTo))) {
                 instance.pin();
                 if (stale || replica.isSpoiled()) {
@@ -309,7 +315,7 @@ public final class ObjectState {
         stuck = null;
     }
 
-    /** Takes the instance past its next call, or marks it as stale. Returns false if it has to wait. */
+    /** Advances the instance past its next call, or marks it as stale. Returns false if it has to wait. */
     private boolean step(LiveReplica instance, Replica replica, long upTo) {
         TimedCall next = later.get(reached);
         long place = next.index();
@@ -489,7 +495,7 @@ public final class ObjectState {
         return true;
     }
 
-    /** Applies a proposal, unless it is not of exactly the first undecided calls. */
+    /** Applies a proposal if it covers exactly the first undecided calls; otherwise ignores it. */
     void decide(Command.Decide decision) {
         int first = countUpTo(decisions.undecidedFrom() - 1);
         List<Command.Decide.Result> results = decision.results();
@@ -538,13 +544,16 @@ public final class ObjectState {
 
     // ---- saving
 
-    /** Notes that this member returned a result. A caller that got its own member's ignores the leader's. */
+    /**
+     * Records that this member returned the result of a call. A result for a local caller ranks higher, because that
+     * caller ignores the leader's result.
+     */
     void answered(long place, boolean toOwnCaller) {
         executed = place;
         answered = 2 * place + (toOwnCaller ? 1 : 0);
     }
 
-    /** Replaces the calls that the instance holds by its state, as soon as its lock is free. */
+    /** Encodes the instance as soon as its lock is free, and drops the calls that the encoded state includes. */
     public void save() {
         LiveReplica instance = live;
         long upTo = lastIndex();
@@ -556,7 +565,8 @@ public final class ObjectState {
     }
 
     /**
-     * Does so even if there were no calls, and passes on the result if it includes exactly the calls decided so far.
+     * Like {@link #save()}, but also if there were no calls. Passes the result to {@code then} if it includes exactly
+     * the calls decided so far.
      */
     void save(Consumer<View> then) {
         LiveReplica instance = live;
@@ -618,7 +628,9 @@ public final class ObjectState {
     }
 
     private void replace(byte[] state, long index) {
-        saved = Arrays.equals(saved, state) ? saved : state; // Hashes are cached by the array.
+        saved = Arrays.equals(saved, state)
+                ? saved
+                : state; // Keep the old array if it is equal: hashes are cached by array identity.
         savedIndex = index;
         stateBytes = state.length;
         int folded = countUpTo(index);
@@ -645,12 +657,12 @@ public final class ObjectState {
         return !later.isEmpty();
     }
 
-    /** Returns whether it is worth folding its calls into the state before a snapshot is due. */
+    /** Returns whether it is worth folding the calls into the state before a snapshot is due. */
     public boolean isCheapToSave() {
         return stateBytes <= SMALL_BYTES && !saveFailed && (live == null || !live.isBlocked());
     }
 
-    /** Returns whether it has decided calls that no instance will fold into the state. */
+    /** Returns whether the object has decided calls that no instance will fold into the state. */
     public boolean needsCompaction() {
         return placeAt(0) < decisions.undecidedFrom() && isPassive() && repaired == null;
     }
@@ -671,7 +683,9 @@ public final class ObjectState {
         }
     }
 
-    /** Returns whether it has the call of an entry, and has neither executed it nor a state that includes it. */
+    /**
+     * Returns whether the log entry is a call of this object that is neither executed nor included in a known state.
+     */
     public boolean hasUnapplied(long index) {
         Stuck stopped = stuck;
         return (isPassive() || (stopped == null ? haltedAt == index : stopped.index == index)) && isSkippable(index);
@@ -702,7 +716,7 @@ public final class ObjectState {
         return true;
     }
 
-    /** Stops executing calls until it is repaired. */
+    /** Marks the object as diverged. It executes no calls until it is repaired. */
     public void diverge() {
         if (repaired == null) {
             repaired = new CompletableFuture<>();
@@ -732,7 +746,7 @@ public final class ObjectState {
         }
     }
 
-    /** Returns whether its class asks for a snapshot. */
+    /** Returns whether the checkpoint settings of the object's class call for a snapshot. */
     boolean isDue() {
         Replica replica = live == null ? null : live.get();
         return calls > 0 && replica != null && replica.isDue(calls, System.nanoTime() - firstNanos);
@@ -760,7 +774,7 @@ public final class ObjectState {
         return new Saved(base.state(), base.index(), List.copyOf(later.subList(included, later.size())));
     }
 
-    /** Writes it into a snapshot. */
+    /** Writes the object into a snapshot. */
     void write(DataOutput to) throws IOException {
         save();
         Wire.write(object, to);

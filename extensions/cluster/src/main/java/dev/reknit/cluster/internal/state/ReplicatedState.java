@@ -147,7 +147,9 @@ public final class ReplicatedState {
         /** Appends a proposal, and waits a limited time until it is applied here. Is called without the monitor. */
         default void propose(Command.Decide proposal) {}
 
-        /** This member's instance computes another outcome than the recorded one, which replaces it. */
+        /**
+         * Called when this member's instance computes an outcome that differs from the recorded one, which replaces it.
+         */
         default void overruled(Member object) {}
 
         /** An object has stopped on this member. */
@@ -211,7 +213,7 @@ public final class ReplicatedState {
         return new Answer(index, result == null ? Wire.NOTHING : result);
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // It has the monitor.
+    @SuppressWarnings("NonAtomicVolatileUpdate") // The caller holds the monitor.
     private byte[] make(long index, Command.Batch batch, boolean answered) {
         List<byte[]> results = new ArrayList<>();
         for (Command each : batch.commands()) {
@@ -263,7 +265,7 @@ public final class ReplicatedState {
         return result[0];
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // It has the monitor.
+    @SuppressWarnings("NonAtomicVolatileUpdate") // The caller holds the monitor.
     private void decide(Command.Decide proposal) {
         proposals++;
         with(find(proposal.object()), each -> each.decide(proposal));
@@ -447,7 +449,7 @@ public final class ReplicatedState {
         return leases;
     }
 
-    /** Returns null if the object does not exist. */
+    /** Returns this member's copy of an object, or null if the object does not exist. */
     @Nullable
     public ObjectState find(Member object) {
         return objects.get(object);
@@ -512,7 +514,10 @@ public final class ReplicatedState {
         }
     }
 
-    /** Selects among the objects that were called since the last snapshot, or have calls in it. */
+    /**
+     * Returns the objects that match the predicate, among those that were called since the last snapshot or have calls
+     * in that snapshot.
+     */
     public synchronized List<ObjectState> changed(Predicate<ObjectState> which) {
         return changed.stream().filter(which).toList();
     }

@@ -84,7 +84,8 @@ public final class Trials {
             results.add(result);
             outcomes.add(outcome);
             if (outcome.failure() == null && result.encoded().length == 0) {
-                break; // Its caller gets the instance's object, which a later call could change.
+                break; // The result is not encoded, so the caller gets the instance's own object, which a later call
+                // could change.
             }
         }
         byte[] fingerprint = trial.fingerprint();

@@ -36,7 +36,7 @@ final class FewChanges {
         return false;
     }
 
-    /** Returns false if the change does not fit. */
+    /** Adds a change. Returns false if it does not fit. */
     boolean add(Object object, @Nullable Object token) {
         if (has(object, token)) {
             return true;

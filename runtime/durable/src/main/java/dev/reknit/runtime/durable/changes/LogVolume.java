@@ -7,7 +7,10 @@ package dev.reknit.runtime.durable.changes;
 public final class LogVolume {
     private static final long LIMIT = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
-    /** Each process that acquires an object of a shared store reads its whole journal. */
+    /**
+     * The limit for an object in a shared store. It is low because each process that acquires the object reads its
+     * whole journal.
+     */
     private static final long SHARED_LIMIT = 8 << 10;
 
     /** The memory that recovery needs for a record besides its changes. */
@@ -15,10 +18,13 @@ public final class LogVolume {
 
     private static final int SMALL = 1 << 16;
 
-    /** Smaller states share files. */
+    /** The state size below which an object is stored in a pack, a file that it shares with other objects. */
     public static final int PACKED_BYTES = 1 << 20;
 
-    /** For a tiny state, this allows some 200 records between two images. */
+    /**
+     * The journal bytes that are allowed on top of the size-dependent limit before the whole state is logged again. For
+     * a tiny state, this is about 200 records.
+     */
     private static final int IMAGE_SLACK = 16 << 10;
 
     private volatile long stateBytes;
@@ -44,7 +50,7 @@ public final class LogVolume {
         return stateBytes() + bytes / 4;
     }
 
-    /** Notes a whole state in the journal. */
+    /** Records the size of a whole state that was written to the journal. */
     public void image(long size) {
         imageBytes = size;
     }
@@ -54,12 +60,15 @@ public final class LogVolume {
         return stateBytes() < PACKED_BYTES && bytes < 4L * PACKED_BYTES;
     }
 
-    /** Returns whether loading the object would cost much more than its size. */
+    /**
+     * Returns whether the whole state should be logged again, because loading the object would read much more than its
+     * size.
+     */
     public boolean needsImage() {
         return bytes + records * RECORD_OVERHEAD > 3 * stateBytes() + IMAGE_SLACK;
     }
 
-    /** Returns whether compaction would have to carry or merge much. */
+    /** Returns whether the logged changes are so large that compaction would be expensive. */
     public boolean isLarge() {
         return bytes > PACKED_BYTES;
     }

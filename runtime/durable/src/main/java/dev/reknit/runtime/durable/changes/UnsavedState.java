@@ -314,7 +314,8 @@ public final class UnsavedState implements ObjectTable.Listener {
             if (whole || unsaveable == null || has(unsaveable)) {
                 throw failure;
             }
-            pending.changedAnything(); // That part has left the state, so the whole state can be saved.
+            pending.changedAnything(); // The unsaveable part is no longer in the state, so saving the whole state can
+            // succeed.
             return encodeRecord();
         } finally {
             UndoLog.resume(paused);

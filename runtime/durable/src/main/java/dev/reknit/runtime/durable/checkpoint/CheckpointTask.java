@@ -198,7 +198,7 @@ final class CheckpointTask {
 
     // ---- while calls wait
 
-    /** Returns false if there is no file to write. */
+    /** Encodes the changes, and releases the lock. Returns false if there is no file to write. */
     private boolean encodeAndUnlock() {
         long start = clock.nanoTime();
         try {

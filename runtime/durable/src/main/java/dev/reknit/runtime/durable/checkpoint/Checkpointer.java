@@ -13,9 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees that the changes of one durable object get into checkpoints. Every change is reported here, and every checkpoint
- * is requested here: by the {@link Triggers} (number of calls, interval, size of the journal), by the {@link UnsavedPin}
- * (an idle object with unlogged changes), or by the layers above. A {@link CheckpointTask} writes it.
+ * Ensures that the changes of one durable object are written to checkpoints. Every change is reported here, and every
+ * checkpoint is requested here: by the {@link Triggers} (number of calls, interval, size of the journal), by the
+ * {@link UnsavedPin} (an idle object with unlogged changes), or by the layers above. A {@link CheckpointTask} writes
+ * it.
  *
  * <p>While the object has changes that the store lacks, the pin or a trigger keeps it reachable. Thread-safe, unless
  * stated otherwise.
@@ -145,7 +146,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
             return CompletableFuture.completedFuture(null);
         }
         if (object.lock().residence() instanceof CheckpointRequests shared) {
-            return shared.request(reason, needed); // It has to lock its row first.
+            return shared.request(reason, needed); // A shared object has to lock its row first.
         }
         CompletableFuture<@Nullable Void> written = object.store().writer().submit(object, task(self, reason, needed));
         requested = written;

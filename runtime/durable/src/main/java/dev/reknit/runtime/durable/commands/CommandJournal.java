@@ -16,9 +16,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the journal of an object replayable: a command has to meet the same state in recovery as it did at first. So
- * all other changes are logged as a checkpoint before it, and the changes of a call that may not be deterministic are
- * logged after it. Guarded by the object's lock.
+ * Keeps the journal of an object replayable: during recovery, a command must run on the same state as it did
+ * originally. All other changes are therefore logged as a checkpoint before the command, and the changes of a call that
+ * may not be deterministic are logged after it. Guarded by the object's lock.
  */
 public final class CommandJournal extends CallJournal {
     /** After this many calls on a constructed object, most of its state is new, and tracking the parts does not pay. */
@@ -42,7 +42,9 @@ public final class CommandJournal extends CallJournal {
     /** Whether the running call is not journaled, but encloses one that is. */
     private boolean mixed;
 
-    /** Whether a rollback has left a hash table in an order that the journal does not lead to. */
+    /**
+     * Whether a rollback has left a hash table in an iteration order that replaying the journal would not reproduce.
+     */
     private boolean reordered;
 
     /** The position of the logged checkpoint with the constructed state; 0 if there is none. */
@@ -97,7 +99,7 @@ public final class CommandJournal extends CallJournal {
         }
     }
 
-    /** Returns whether a replayed command would meet another state than the one in memory. */
+    /** Returns whether the state in memory differs from the state that replaying the journal would produce. */
     private boolean differsFromJournal() {
         return reordered || unsaved().pending().hasUnlogged();
     }

@@ -72,7 +72,10 @@ final class CommitVerification {
         }
     }
 
-    /** Returns false if the store has failed; appending then decides whether the call goes on without it. */
+    /**
+     * Reads the stored state. Returns false if the store has failed; the append then decides whether the call continues
+     * without the store.
+     */
     private boolean read() {
         for (int attempt = 1; object.store().store().failure() == null; attempt++) {
             try (PackLeases.Lease lease = object.store().contents().leases().acquire()) {

@@ -136,7 +136,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         write(0, Commit.NONE, Commit.NONE, true);
     }
 
-    /** Returns false if there was no need for a record. */
+    /** Writes a record. Returns false if none was needed. */
     private boolean write(int flags, byte[] label, byte[] arguments, boolean savesReferred) {
         try {
             commit.encode();

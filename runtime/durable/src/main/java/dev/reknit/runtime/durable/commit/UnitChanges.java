@@ -250,7 +250,8 @@ public final class UnitChanges implements ChangedObjects {
                 report(owner, to);
                 return;
             }
-            Keeper.written((Marked) object); // Its last owner has to know, in case it comes back.
+            Keeper.written((Marked)
+                    object); // Notify its last owner, in case the object becomes part of that owner's state again.
         }
         for (CallJournal each : locked) {
             if (object instanceof Undo || mayHave.test(each.unsaved())) {

@@ -53,7 +53,7 @@ final class CompactionPoint {
             try {
                 durable.checkpointer().writeNow(self, CheckpointReason.LOG_SIZE);
             } catch (FaultToleranceException | IllegalStateException reported) {
-                // Its records are carried.
+                // Without the checkpoint, compaction carries the object's records over.
             }
         }
     }

@@ -76,7 +76,7 @@ final class RemovedBytes {
             PackEntry entry = packs.entry(identity);
             inPacks.addAndGet(entry == null ? 0 : entry.body().remaining());
         } catch (StoreCorruptException damagedBlock) {
-            // Its size is unknown.
+            // The size of an entry in a damaged block is unknown.
         }
     }
 

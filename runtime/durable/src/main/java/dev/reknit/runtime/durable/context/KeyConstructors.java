@@ -26,7 +26,7 @@ public final class KeyConstructors {
     }
 
     /** Converts the stored text of a key to the type of the key field. */
-    @SuppressWarnings({"unchecked", "rawtypes"}) // It is an enum.
+    @SuppressWarnings({"unchecked", "rawtypes"}) // The raw cast is safe: the type is an enum.
     public static Object parse(Class<?> type, String key) {
         if (type.isEnum()) {
             return Enum.valueOf((Class) type, key);

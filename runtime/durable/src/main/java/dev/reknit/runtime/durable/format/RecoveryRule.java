@@ -111,11 +111,11 @@ public final class RecoveryRule {
 
     /** The effect of a {@link LoggedState} on the state that precedes it. */
     public enum Step {
-        /** It is a whole state, which replaces the earlier one and closes any gap. */
+        /** The record is a whole state, which replaces the earlier one and closes any gap. */
         REPLACE,
-        /** It has all changes since a position that the state has reached. */
+        /** The record has all changes since a position that the state has reached. */
         APPLY,
-        /** It builds on a later state than the one reached, so a checkpoint is damaged or missing. */
+        /** The record builds on a later state than the one reached, so a checkpoint is damaged or missing. */
         GAP;
 
         /** Returns the step of a logged state with the given base, for a state that has reached a position. */

@@ -7,7 +7,8 @@ import dev.reknit.runtime.store.Snapshot;
 /**
  * A checkpoint of one object that is in the store.
  *
- * @param owner whose it is: by another name than in the header, if it was written under a former one
+ * @param owner the object's current identity, which differs from the header's if the checkpoint was written under a
+ *     former name
  */
 public record StoredCheckpoint(Snapshot snapshot, CheckpointHeader header, Identity owner) {
     public StoredCheckpoint(Snapshot snapshot, CheckpointHeader header) {

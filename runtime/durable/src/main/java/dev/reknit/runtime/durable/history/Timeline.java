@@ -334,7 +334,8 @@ public final class Timeline {
         Instant time = given.isEmpty() && moment.isTime() ? moment.time() : Instant.MAX;
         Recipe recipe = recipe(object, until, time, counts);
         boolean isPruned = logFrom > 1 && until < (time.equals(Instant.MAX) ? logFrom - 1 : firstTimed);
-        // That the log has its creation proves nothing then: an earlier object with its key may have been removed.
+        // If the log is pruned, a creation record proves nothing: an earlier object with the same key may have been
+        // removed.
         return isPruned
                         && packs.isAny()
                         && !recipe.hasCheckpoint()

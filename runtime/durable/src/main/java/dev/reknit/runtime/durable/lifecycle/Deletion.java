@@ -19,18 +19,22 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Deletes objects for good: nothing of them is in any file of the store afterwards, their names and keys included. The log says first that they are given
- * up, and who they were, so that a crash leaves either all of them or a deletion that the next opening ends. Then their checkpoints are deleted, and their
- * records in the log erased, with what it said first as the last of them. What objects with their identities write from then on is behind that, and stays.
+ * Deletes objects permanently: afterwards no file of the store contains anything of them, not even their names and
+ * keys.
+ *
+ * <p>A deletion record that identifies the objects is logged first, so a crash leaves either the intact objects or a
+ * deletion that the next opening of the store completes. Then their checkpoints are deleted, and their log records are
+ * erased, the deletion record last. Records that new objects with the same identities write come after the deletion
+ * record, and are kept.
  */
 final class Deletion {
 
     private final DurableStore store;
 
-    /** Where the log says that they are given up. */
+    /** The log position of each object's deletion record. */
     private final Map<Identity, Long> identities = new HashMap<>();
 
-    /** The same by their numbers in the log. */
+    /** The same positions, keyed by the objects' numbers in the log. */
     private final Map<Long, Long> numbers = new HashMap<>();
 
     private final List<LongSupplier> traces = new ArrayList<>();
@@ -39,7 +43,7 @@ final class Deletion {
         this.store = store;
     }
 
-    /** Writes down that objects are given up; nothing is left of their states then. */
+    /** Logs the deletion of objects durably. From then on, their states cannot be recovered. */
     void begin(Collection<Identity> all) {
         Map<Identity, Set<Long>> known = new HashMap<>();
         all.forEach(each -> known.put(each, numbers(store, each)));
@@ -94,9 +98,9 @@ final class Deletion {
     }
 
     /**
-     * Takes up one that was begun.
+     * Continues a deletion that has been logged.
      *
-     * @param position of the record that says so
+     * @param position the position of the deletion record
      */
     void goOn(Identity identity, Collection<Long> own, long position) {
         identities.put(identity, position);
@@ -107,9 +111,10 @@ final class Deletion {
     }
 
     /**
-     * Erases what the log has of them.
+     * Erases the objects' records from the log.
      *
-     * @throws dev.reknit.runtime.store.StoreException if that fails; the next opening goes on with it
+     * @throws dev.reknit.runtime.store.StoreException if that fails; the next opening of the store completes the
+     *     deletion
      */
     void end() {
         traces.stream().mapToLong(LongSupplier::getAsLong).max().ifPresent(store.store()::awaitDurable);

@@ -47,7 +47,8 @@ public abstract class StoreHome implements ObjectHome {
         durable.origin().obtainedByKey();
         try {
             if (context.state() == ObjectState.WAITING) {
-                durable.recover(Objects.requireNonNull(context.object())); // Or waits for the thread that does.
+                durable.recover(
+                        Objects.requireNonNull(context.object())); // Waits if another thread is already recovering it.
             }
         } finally {
             if (context.state() == ObjectState.FAILED) {

@@ -69,7 +69,7 @@ final class UnclaimedNames {
                     store.report(StoreCode.RECOVERY_CLASS_NOT_WOVEN, each, MissingWeaving.remedy(List.of(type)));
                 }
             } catch (ClassNotFoundException | LinkageError absent) {
-                // It is reported when a class that is new to the store constructs its first object.
+                // The missing class is reported when a class that is new to the store constructs its first object.
             }
         }
     }

@@ -142,7 +142,7 @@ public final class Pack {
             try {
                 block(i);
             } catch (StoreCorruptException noted) {
-                // It is in damagedBlocks now.
+                // block() has added the number to damagedBlocks.
             }
         }
         return damagedBlocks.keySet().stream().sorted().toList();

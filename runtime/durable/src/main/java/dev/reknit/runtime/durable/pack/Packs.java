@@ -98,7 +98,7 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
         try {
             block = pack.block(number);
         } catch (StoreCorruptException damaged) {
-            return; // Its objects cannot be loaded, and must not hold up the messages of the others.
+            return; // The objects in this block cannot be loaded, and must not hold up the messages of the others.
         }
         for (PackEntry each = block.next(); each != null; each = block.next()) {
             if (each.mayHaveMessages()

@@ -38,7 +38,7 @@ public final class StandIn {
             return false;
         }
         current.replica = ReplicatedObject.construct(self, type, current.identity, current.store, current.environment);
-        current.replica.removed(); // Its factory must not call the cluster through it.
+        current.replica.removed(); // The factory must not reach the cluster through this instance.
         return true;
     }
 
@@ -49,7 +49,7 @@ public final class StandIn {
         }
     }
 
-    /** Returns false if its construction has involved other durable objects, and should not be repeated. */
+    /** Returns whether the construction involved no other durable object. Otherwise it should not be repeated. */
     public boolean isSelfContained() {
         return selfContained;
     }

@@ -48,7 +48,7 @@ final class Splice extends Change {
                 list.addAll(Math.min(place, list.size()), back);
                 return;
             } catch (IndexOutOfBoundsException shrunk) {
-                // Others removed elements between the two calls.
+                // Another thread removed elements between size() and addAll(); try again.
             }
         }
     }

@@ -106,7 +106,7 @@ public final class TableLength {
         } else if (collection instanceof TrackedHashSet<?> set) {
             return expected(set.table().tableLength(), size);
         } else if (collection instanceof ConcurrentHashMap) {
-            return expected(put(0, size + 1), size); // It grows one entry sooner.
+            return expected(put(0, size + 1), size); // ConcurrentHashMap resizes one entry sooner than HashMap.
         }
         return collection.getClass() == HashMap.class || collection.getClass() == HashSet.class
                 ? expected(put(0, size), size)

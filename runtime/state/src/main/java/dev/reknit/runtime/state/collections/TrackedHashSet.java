@@ -141,7 +141,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     }
 
     /** Grows the table of an empty set as if this many elements were added. */
-    @SuppressWarnings("unchecked") // They are gone before anybody sees them.
+    @SuppressWarnings("unchecked") // The placeholder elements are removed before any caller sees them.
     void growFor(int many) {
         for (int i = 0; i < many; i++) {
             super.add((E) Integer.valueOf(i));
