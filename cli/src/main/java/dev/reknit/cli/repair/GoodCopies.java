@@ -11,17 +11,25 @@ import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.Repair;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The copies of a store in a repository or at a site, which are found by the store's id, wherever its folder is now. */
 public final class GoodCopies implements AutoCloseable {
     /** Older backups share most chunks with these, and rarely have anything that they lack. */
     private static final int MAX_COMPLETE = 3;
+
+    /** Every store that a restore or a copy has written has this file. */
+    private static final String COPY_ID = "copy-id";
 
     private final List<Copy> copies = new ArrayList<>();
     private @Nullable BackupRepository repository;
@@ -31,8 +39,10 @@ public final class GoodCopies implements AutoCloseable {
      *
      * @param backup its number; 0 for the shipped store
      * @param isComplete false for a backup of a store that was already damaged
+     * @param isCertain false if it may belong to a clone, or to a history that a restore has abandoned. Those have
+     *     other data under the same file names, and only overlapping journals reveal that
      */
-    record Copy(long backup, Folder files, boolean isComplete) {
+    record Copy(long backup, Folder files, boolean isComplete, boolean isCertain) {
         @Override
         public String toString() {
             return backup == 0 ? "the shipped store" : "backup " + backup;
@@ -59,7 +69,7 @@ public final class GoodCopies implements AutoCloseable {
     private void addAll(BackupTarget target, Folder store, @Nullable KeyProvider keys) throws IOException {
         Folder shipped = target.readShippedStore();
         if (shipped != null) {
-            add(new Copy(0, shipped, true), store);
+            add(new Copy(0, shipped, true, !wasRestored(store)), store);
         }
         try {
             repository = RepositoryArguments.look(target, keys);
@@ -71,21 +81,26 @@ public final class GoodCopies implements AutoCloseable {
         }
         if (copies.isEmpty()) {
             throw new CannotException("There is no copy of the store in " + Texts.plain(store.toString()) + " in "
-                    + target + ": none has its id and its history. To list the backups, run: reknit backups "
+                    + target + ": none has its id and its history. Backups from before a rekey can only be restored."
+                    + " To list the backups, run: reknit backups "
                     + Texts.argument(target.toString()));
         }
     }
 
     private void addBackups(BackupRepository backups, Folder store) throws IOException {
-        List<BackupRepository.Details> all = candidates(backups, store);
+        List<BackupRepository.Details> all = new ArrayList<>(candidates(backups, store));
+        Set<String> own = ownSources(backups, all, store);
+        // The first copy decides which history the others must have, so the store's own backups come before a clone's.
+        all.sort(Comparator.comparing(each -> own.contains(each.backup().source())));
         for (int i = all.size() - 1;
                 i >= 0 && copies.stream().filter(Copy::isComplete).count() < MAX_COMPLETE;
                 i--) {
             Backup backup = all.get(i).backup();
+            boolean isCertain = own.contains(backup.source()) && !wasRestored(store);
             try {
                 BackupRepository.StoreState state = backups.findStore(backup.source(), backup::equals, backup::equals);
                 if (state != null) {
-                    add(new Copy(backup.number(), state.files(), !backup.hasDamagedStore()), store);
+                    add(new Copy(backup.number(), state.files(), !backup.hasDamagedStore(), isCertain), store);
                 }
             } catch (StoreException damaged) {
                 // An older backup may be readable.
@@ -93,12 +108,34 @@ public final class GoodCopies implements AutoCloseable {
         }
     }
 
+    private static boolean wasRestored(Folder store) throws IOException {
+        return store.list().contains(COPY_ID);
+    }
+
+    /** Returns the sources that are the store itself rather than its clones; empty if that is unknown. */
+    private static Set<String> ownSources(BackupRepository backups, List<BackupRepository.Details> all, Folder store) {
+        Set<String> sources = sources(all.stream());
+        if (sources.size() <= 1) {
+            return sources;
+        }
+        String own = backups.sourceOf(store);
+        return sources.contains(own)
+                ? Set.of(own)
+                : sources(all.stream().filter(each -> each.path().equals(store.toString())));
+    }
+
+    private static Set<String> sources(Stream<BackupRepository.Details> backups) {
+        return backups.map(each -> each.backup().source()).collect(Collectors.toSet());
+    }
+
     /** A store without any readable segment has no id. Then its path decides, unless the repository has only one store. */
     private static List<BackupRepository.Details> candidates(BackupRepository backups, Folder store)
             throws IOException {
         long id = Repair.id(store);
+        // A backup that was made after the loss of the whole journal has no id, and is a source of its own.
         List<BackupRepository.Details> all = backups.details().stream()
                 .filter(each -> each.backup().isStore())
+                .filter(each -> each.storeId() != 0 || !each.backup().hasDamagedStore())
                 .toList();
         if (id != 0) {
             return all.stream()
@@ -109,7 +146,7 @@ public final class GoodCopies implements AutoCloseable {
                 .filter(each -> each.path().equals(store.toString()))
                 .toList();
         List<BackupRepository.Details> likely = here.isEmpty() ? all : here;
-        return likely.stream().map(each -> each.backup().source()).distinct().count() == 1 ? likely : List.of();
+        return sources(likely.stream()).size() == 1 ? likely : List.of();
     }
 
     private void add(Copy copy, Folder store) throws IOException {
@@ -120,14 +157,25 @@ public final class GoodCopies implements AutoCloseable {
                     && (copies.isEmpty() || Repair.haveSameHistory(copies.get(copies.size() - 1).files, copy.files));
         } finally {
             if (isUsable) {
-                copies.add(copy);
+                copies.add(new Copy(copy.backup, copy.files, copy.isComplete, copy.isCertain || isProven(copy, store)));
             } else {
                 copy.files.close();
             }
         }
     }
 
-    /** Returns them, newest first. */
+    /** Returns whether the records of a copy were compared with those of the store, or of a certain copy. */
+    private boolean isProven(Copy copy, Folder store) throws IOException {
+        Copy previous = copies.isEmpty() ? null : copies.get(copies.size() - 1);
+        return shareSegment(store, copy.files)
+                || (previous != null && previous.isCertain && shareSegment(previous.files, copy.files));
+    }
+
+    private static boolean shareSegment(Folder one, Folder other) throws IOException {
+        return one.list().stream().filter(StoreLayout::isSegment).anyMatch(Set.copyOf(other.list())::contains);
+    }
+
+    /** Returns them, the store's own before those of other sources, and newest first. */
     List<Copy> all() {
         return copies;
     }

@@ -7,6 +7,7 @@ import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.LostObjects;
+import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.format.MissingCheckpoint;
 import dev.reknit.runtime.durable.format.PackSalvage;
 import dev.reknit.runtime.durable.format.StoreIndex;
@@ -134,6 +135,7 @@ final class RepairAttempt {
             }
         }
         steps.clear();
+        reportIfUncertain(copy, "the restored data");
         steps.add(copy + " is restored, and continued by the store's own journal and checkpoints");
         return finishRollback();
     }
@@ -173,6 +175,7 @@ final class RepairAttempt {
             GoodCopies.Copy copy = copyWith(each);
             if (copy != null) {
                 restored.put(each, copy.backup());
+                reportIfUncertain(copy, each);
             }
             steps.add(each + " is rewritten with its intact records" + (copy == null ? "" : ", and those in " + copy));
         }
@@ -218,7 +221,12 @@ final class RepairAttempt {
         for (GoodCopies.Copy each : copies) {
             if (!isPlaceholder
                     && Repair.hasSameSnapshot(folder, each.files(), name)
-                    && (owner == null || isCheckpointOf(owner, each.files(), name))) {
+                    && isExpected(owner, viewOf(each.files(), name), index)) {
+                // A header that is left has been compared with that of the copy.
+                if (index.store().snapshots().stream()
+                        .noneMatch(own -> Snapshot.file(own.number()).equals(name))) {
+                    reportIfUncertain(each, owner == null ? name : name + " of " + Texts.object(owner));
+                }
                 folder.link(name, each.files());
                 restored.put(name, each.backup());
                 steps.add(name + " is intact in " + each);
@@ -228,21 +236,39 @@ final class RepairAttempt {
         return false;
     }
 
-    /** The number of a deleted snapshot may be used again. An object keeps its key when its class is renamed. */
-    private boolean isCheckpointOf(Identity owner, Folder copy, String name) {
+    private StoreView viewOf(Folder copy, String name) {
         Folder alone = new ForwardingFolder(copy) {
             @Override
             public List<String> list() {
                 return List.of(name);
             }
         };
-        StoreView view = StoreView.of(alone, RepositoryArguments.orNone(keys));
+        return StoreView.of(alone, RepositoryArguments.orNone(keys));
+    }
+
+    /** The number of a deleted snapshot may be used again, so a copy's file has to match the journal's record of it. */
+    private static boolean isExpected(@Nullable Identity owner, StoreView alone, StoreIndex index) {
+        Snapshot snapshot = alone.snapshots().get(0);
+        if (owner == null) {
+            return snapshot.number() != index.finder().missingNewest()
+                    || snapshot.position() == index.finder().announcedPosition();
+        }
+        CheckpointDirectory.Entry entry = index.directory().find(owner);
         boolean[] matches = {false};
-        view.readHead(
-                view.snapshots().get(0),
-                (number, type, data) -> matches[0] = type == CheckpointHeader.TYPE
-                        && Objects.equals(CheckpointHeader.read(data).identity().key(), owner.key()));
+        alone.readHead(
+                snapshot,
+                (number, type, data) -> matches[0] =
+                        type == CheckpointHeader.TYPE && isCheckpointOf(owner, entry, CheckpointHeader.read(data)));
         return matches[0];
+    }
+
+    /** An object keeps its key when its class is renamed. A removed predecessor with that key has a lower number. */
+    private static boolean isCheckpointOf(
+            Identity owner, CheckpointDirectory.@Nullable Entry entry, CheckpointHeader header) {
+        return Objects.equals(header.identity().key(), owner.key())
+                && (entry == null
+                        || !entry.formerNames().isEmpty()
+                        || (header.identity().equals(owner) && header.number() >= entry.number()));
     }
 
     /** A snapshot that cannot be recognized as a checkpoint may be a pack. */
@@ -394,6 +420,15 @@ final class RepairAttempt {
         Verification found = Verification.of(folder);
         if (found.isDamaged() && !found.withPackedStart().isDamaged()) {
             repairJournal(found.first() - 1);
+        }
+    }
+
+    private void reportIfUncertain(GoodCopies.Copy copy, String data) {
+        if (!copy.isCertain()) {
+            lose(
+                    1,
+                    data + " comes from " + copy + ", which may belong to a clone, or to a history that a restore has"
+                            + " abandoned: check the objects");
         }
     }
 

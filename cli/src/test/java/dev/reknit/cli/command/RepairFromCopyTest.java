@@ -8,8 +8,10 @@ import static dev.reknit.cli.Shops.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.cli.ConfiguredStore;
+import dev.reknit.cli.PackedStore;
 import dev.reknit.cli.Shop;
 import dev.reknit.cli.Shops;
+import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.DiskFolder;
@@ -169,6 +171,102 @@ class RepairFromCopyTest {
         assertThat(run(1, "repair", folder, "--from", backups, "--yes"))
                 .contains("is unreadable")
                 .doesNotContain("backup 2");
+
+        assertThat(Shops.in(folder)).isEqualTo(shops.sales);
+    }
+
+    private void pruneJournal() {
+        ConfiguredStore.in(folder).run(() -> {
+            shops.sell(99);
+            Shops.compact();
+        });
+    }
+
+    private static Path checkpoint(Path store, String item) throws IOException {
+        ConfiguredStore.in(store).run(() -> {
+            Shop shop = new Shop("york");
+            shop.sell(item, 1);
+            Checkpoints.checkpoint(shop);
+            Checkpoints.release(shop);
+        });
+        return fileWith(store, ".snapshot", item);
+    }
+
+    @Test
+    void newerBackupOfAClone_doesNotDisplaceTheStoresOwn() throws IOException {
+        Path clone = root.resolve("clone");
+        ConfiguredStore.in(folder).run(() -> shops.sell(1));
+        run(0, "copy", folder, clone);
+        Path file = checkpoint(folder, "saffron");
+        pruneJournal();
+        Shops.backUp(folder, backups);
+        assertThat(checkpoint(clone, "pepper").getFileName()).isEqualTo(file.getFileName());
+        Shops.backUp(clone, backups);
+        Files.delete(file);
+
+        run(0, "repair", folder, "--from", backups, "--yes");
+
+        assertThat(run(0, "show", folder, "Shop", "york")).contains("saffron").doesNotContain("pepper");
+    }
+
+    @Test
+    void checkpointThatMayBeOfAnAbandonedHistory_isReported() throws IOException {
+        ConfiguredStore.in(folder).run(() -> shops.sell(1));
+        Shops.backUp(folder, backups);
+        checkpoint(folder, "pepper");
+        Shops.backUp(folder, backups);
+        run(0, "restore", backups, "--backup", 1, "--to", folder, "--replace");
+        Path file = checkpoint(folder, "saffron");
+        pruneJournal();
+        Files.delete(file);
+
+        assertThat(run(1, "repair", folder, "--from", backups, "--yes"))
+                .contains("\"york\" comes from backup 2, which may belong to a clone, or to a history");
+    }
+
+    @Test
+    void checkpointOfARemovedObject_isNotTakenForThatOfItsSuccessor() throws IOException {
+        Path removed = checkpoint(folder, "pepper");
+        Shops.backUp(folder, backups);
+        ConfiguredStore.in(folder).run(() -> Checkpoints.remove(Shop.class, "york"));
+        assertThat(checkpoint(folder, "saffron")).isEqualTo(removed);
+        pruneJournal();
+        Files.delete(removed);
+
+        assertThat(run(1, "repair", folder, "--from", backups, "--yes")).contains("\"york\" is lost");
+
+        assertThat(run(0, "export", folder)).doesNotContain("pepper");
+    }
+
+    @Test
+    void packThatARepairHasDropped_isNotTakenForItsSuccessor() throws IOException {
+        ConfiguredStore.in(folder).run(() -> {
+            shops.sell(1, 2);
+            PackedStore.compact();
+        });
+        Shops.backUp(folder, backups);
+        Path pack = fileWith(folder, ".snapshot", town(1));
+        damage(pack, town(1));
+        run(0, "repair", folder, "--yes");
+        pruneJournal();
+        Files.delete(pack);
+
+        assertThat(run(1, "repair", folder, "--from", backups, "--yes")).doesNotContain("is intact in backup 1");
+
+        run(0, "verify", folder);
+    }
+
+    @Test
+    void backupAfterTheLossOfTheOnlySegment_doesNotHideTheEarlierOnes() throws IOException {
+        ConfiguredStore.in(folder).run(() -> shops.sell(1, 2));
+        Shops.backUp(folder, backups);
+        Files.delete(files(folder, ".log").get(0));
+        try (BackupRepository repository = BackupRepository.open(backups)) {
+            assertThat(repository.backUp(folder, BackupOptions.DEFAULTS).hasDamagedStore())
+                    .isTrue();
+        }
+
+        assertThat(run(1, "repair", folder, "--from", backups, "--yes")).contains("the end of the journal is missing");
 
         assertThat(Shops.in(folder)).isEqualTo(shops.sales);
     }
