@@ -18,8 +18,8 @@ import org.openjdk.jmh.annotations.Warmup;
 import org.openjdk.jmh.infra.Blackhole;
 
 /**
- * The initialization of a class, its first object and the first call of its method, in a process
- * that has done the like before.
+ * Measures the initialization of a class, its first object and the first call of its method, in a process that has
+ * already done the same for other classes.
  */
 @BenchmarkMode(Mode.SingleShotTime)
 @Warmup(iterations = 10)

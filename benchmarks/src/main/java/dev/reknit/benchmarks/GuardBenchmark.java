@@ -10,7 +10,10 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
-/** A call through a guard whose first attempt succeeds: with a policy that does nothing then, and with one that does. */
+/**
+ * A call through a guard whose first attempt succeeds: with a policy that is idle in that case, and with one that has
+ * work to do.
+ */
 public class GuardBenchmark extends SiteBenchmark {
     @Param({"Plain", "Retry", "RetryTimed"})
     public String by = "";

@@ -19,7 +19,7 @@ public abstract class ManySitesBenchmark extends SiteBenchmark {
         sites = Sites.distinct(SITES, policy, by, Work.steady());
     }
 
-    /** Not a loop, which would be one place for all. */
+    /** Unrolled, because a loop would have a single call site for all methods. */
     @Benchmark
     @OperationsPerInvocation(SITES)
     public void succeeds(Blackhole results) {

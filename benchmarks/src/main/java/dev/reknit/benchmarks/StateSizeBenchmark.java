@@ -6,7 +6,9 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Checkpoint, ten changes and rollback in maps of all sizes, by those who need not copy the map. */
+/**
+ * Measures a checkpoint, ten changes and a rollback in maps of all sizes, for the contenders that do not copy the map.
+ */
 @Warmup(iterations = 4)
 @Measurement(iterations = 3)
 public class StateSizeBenchmark extends StateMapBenchmark {

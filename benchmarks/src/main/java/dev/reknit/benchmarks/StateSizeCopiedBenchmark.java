@@ -6,7 +6,7 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** {@link StateSizeBenchmark} by those who copy the map, as far as that takes no more than some seconds. */
+/** {@link StateSizeBenchmark} for the contenders that copy the map, up to sizes that take a few seconds. */
 @Warmup(iterations = 4)
 @Measurement(iterations = 3)
 public class StateSizeCopiedBenchmark extends StateMapBenchmark {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 
-/** A record is appended, and its thread waits until it is as safe as the contender makes it. */
+/** Appends a record, and waits until it is as durable as the contender makes it. */
 public class StoreAppendBenchmark extends StoreJournalBenchmark {
     @Param({"ByHand", "Reknit", "ReknitGroup", "RocksDB", "MVStore", "SQLite", "EclipseStore"})
     public String by = "";

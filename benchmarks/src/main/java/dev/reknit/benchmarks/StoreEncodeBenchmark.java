@@ -14,7 +14,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Bytes are made of the arguments of one call: two longs, an int and a text of fourteen characters. */
+/** Encodes the arguments of one call: two longs, an int and a string of fourteen characters. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -27,7 +27,7 @@ public class StoreEncodeBenchmark {
     @Param({"ByHand", "Reknit", "Fory", "Kryo", "JavaSerialization"})
     public String by = "";
 
-    /** Not constants for the compiler. */
+    /** Not final, so that the JIT compiler cannot fold them. */
     private String receiver = "receiver 12345";
 
     private long id = 1L << 40;

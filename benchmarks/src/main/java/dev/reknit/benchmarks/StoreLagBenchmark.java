@@ -6,7 +6,9 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Param;
 
-/** How long it takes until the newest record is safe, while one thread appends as fast as it goes and waits for none. */
+/**
+ * Measures the time until the newest record is durable, while one thread appends as fast as possible without waiting.
+ */
 @Measurement(iterations = 5, time = 1)
 public class StoreLagBenchmark extends StoreBenchmark {
     @Param("ReknitAsync")

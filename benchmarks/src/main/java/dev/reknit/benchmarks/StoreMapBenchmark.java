@@ -9,7 +9,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 
 /** A map is written to a file, and read from it. */
 public abstract class StoreMapBenchmark extends StoreBenchmark {
-    /** Set by {@link #fill}, as is the other. */
+    /** Set by {@link #fill}, like the next field. */
     @SuppressWarnings("NullAway.Init")
     private Archive archive;
 

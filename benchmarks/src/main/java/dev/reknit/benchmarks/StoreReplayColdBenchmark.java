@@ -11,7 +11,7 @@ import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** A journal is opened and read for the first time since its process has filled it, from the disk. */
+/** Opens and reads a journal from the disk, for the first time since the process filled it. */
 @BenchmarkMode(Mode.SingleShotTime)
 @Fork(value = 3, jvmArgsAppend = "-Xmx5g")
 @Warmup(iterations = 0)

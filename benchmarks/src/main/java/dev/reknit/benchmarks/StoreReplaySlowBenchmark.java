@@ -5,7 +5,7 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** {@link StoreReplayBenchmark} of the largest journal, which takes most several seconds. */
+/** {@link StoreReplayBenchmark} for the largest journal, which takes most contenders several seconds. */
 @Warmup(iterations = 1)
 @Measurement(iterations = 2)
 public class StoreReplaySlowBenchmark extends StoreReplayedBenchmark {

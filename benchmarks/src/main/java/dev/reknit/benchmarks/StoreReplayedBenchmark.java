@@ -4,7 +4,7 @@ import dev.reknit.benchmarks.store.Journal;
 import java.io.IOException;
 import org.openjdk.jmh.annotations.Benchmark;
 
-/** All records of 100 bytes are read, from files that are in the system's memory, by code that is warm. */
+/** Reads all records, of 100 bytes each, from files in the page cache, after warming up the JIT. */
 public abstract class StoreReplayedBenchmark extends StoreBenchmark {
     /** Set by {@link #fill}. */
     @SuppressWarnings("NullAway.Init")

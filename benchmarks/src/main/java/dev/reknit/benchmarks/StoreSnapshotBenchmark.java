@@ -5,7 +5,10 @@ import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Maps of all sizes but the largest. Longer than the others, and twice: processes differ, and their heaps grow for some seconds. */
+/**
+ * Writes and loads maps of all sizes but the largest. It runs longer than the other benchmarks, and in two forks,
+ * because processes vary and their heaps grow for several seconds.
+ */
 @Fork(value = 2, jvmArgsAppend = "-Xmx5g")
 @Warmup(iterations = 3, time = 1)
 public class StoreSnapshotBenchmark extends StoreMapBenchmark {

@@ -5,7 +5,7 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** {@link StoreSnapshotBenchmark} of the largest map, which takes all several seconds. */
+/** {@link StoreSnapshotBenchmark} for the largest map, which takes every contender several seconds. */
 @Warmup(iterations = 1)
 @Measurement(iterations = 2)
 public class StoreSnapshotLargeBenchmark extends StoreMapBenchmark {

@@ -5,7 +5,7 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** {@link StoreSnapshotBenchmark} by those whom a million takes several seconds. */
+/** {@link StoreSnapshotBenchmark} for the contenders that need several seconds for a million entries. */
 @Warmup(iterations = 1)
 @Measurement(iterations = 2)
 public class StoreSnapshotSlowBenchmark extends StoreMapBenchmark {

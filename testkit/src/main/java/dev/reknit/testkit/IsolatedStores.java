@@ -17,8 +17,8 @@ import org.junit.jupiter.api.extension.TestInstancePreDestroyCallback;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Gives each test instance empty stores and new breakers, limits and budgets from its construction on, and each test
- * class others for its static methods. JUnit detects this extension; it acts only if the parameter
+ * Gives each test instance empty stores and new breakers, limits and budgets from its construction on. Each test class
+ * gets a separate set for its static methods. JUnit detects this extension; it acts only if the parameter
  * {@value #PARAMETER} is true.
  *
  * @hidden Internal; not part of the API.
@@ -32,13 +32,16 @@ public final class IsolatedStores
 
     private static final ThreadLocal<Deque<Isolation>> OPEN = ThreadLocal.withInitial(ArrayDeque::new);
 
-    /** Its owner is the class of a test instance, or the context of a test class. */
+    /** An active isolation. Its owner is the class of a test instance, or the context of a test class. */
     private record Isolation(Object owner, Runnable end) {}
 
     /** For JUnit. */
     public IsolatedStores() {}
 
-    /** Spring caches its beans beyond a test, so their stores have to stay open. */
+    /**
+     * Returns whether a test gets isolated stores. Spring tests never do: Spring caches its beans beyond a test, so
+     * their stores have to stay open.
+     */
     static boolean isEnabled(ExtensionContext context) {
         for (Class<?> each = context.getRequiredTestClass(); each != null; each = each.getEnclosingClass()) {
             if (AnnotationSupport.findRepeatableAnnotations(each, ExtendWith.class).stream()
@@ -109,7 +112,7 @@ public final class IsolatedStores
         return () -> environment.switchParts(before);
     }
 
-    /** Also ends later ones, of instances whose constructor has failed. */
+    /** Ends the owner's isolation, and any later ones that test instances with a failed constructor have left open. */
     private static void end(Object owner) {
         Deque<Isolation> open = OPEN.get();
         while (open.stream().anyMatch(each -> each.owner() == owner)) {

@@ -167,7 +167,10 @@ public final class LoaderRewriter {
             super.visitMaxs(Math.max(maxStack, STACK), maxLocals);
         }
 
-        /** Skips the delegation if this loader is the home, which would otherwise recurse. */
+        /**
+         * Emits a jump past the delegation for the loader that holds Reknit's classes, which would otherwise delegate
+         * to itself endlessly.
+         */
         private void unlessHome(Label own) {
             if (home == Home.SYSTEM) {
                 super.visitVarInsn(Opcodes.ALOAD, 0);

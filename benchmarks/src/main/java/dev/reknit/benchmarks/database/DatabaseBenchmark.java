@@ -17,7 +17,7 @@ public final class DatabaseBenchmark {
     private static final long TURN_NANOS = 100_000_000;
     private static final int CALLS_BETWEEN_LOOKS = 20;
 
-    /** The second compiler takes a method up after some 15,000 calls, and needs a core of its own until it is done. */
+    /** C2 compiles a method after about 15,000 calls, and occupies a core until it is done. */
     private static final int WARM_CALLS = 20_000;
 
     private static final int WARM_TURNS_FOR_EACH = 6;
@@ -30,7 +30,7 @@ public final class DatabaseBenchmark {
 
     private DatabaseBenchmark() {}
 
-    /** Takes the number of turns that are measured. */
+    /** Runs the benchmark. The argument is the number of measured turns. */
     public static void main(String[] arguments) throws Exception {
         int turns = Integer.parseInt(arguments[0]);
         Path folder = Scratch.folder();

@@ -36,8 +36,8 @@ public final class Report {
     private Report() {}
 
     /**
-     * Takes the directory of results, which has a folder for each version of Java, and the page whose tables are replaced, those that
-     * there are results for; prints them if there is no page.
+     * Writes the report. The arguments are the directory of results, with a folder for each Java version, and
+     * optionally a page. The page's tables that have results are replaced; without a page, they are printed.
      */
     public static void main(String[] arguments) throws IOException {
         Path results = Path.of(arguments[0]);

@@ -8,11 +8,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.resilience.annotation.ConcurrencyLimit;
 
-/** At most ten at a time; one more is rejected. */
+/** Bulkheads that allow ten concurrent calls, and reject further ones. */
 public final class BulkheadSites {
     private BulkheadSites() {}
 
-    /** Two atomic operations, which is the least that one counter takes. */
+    /** A hand-written bulkhead. It uses two atomic operations per call, the minimum for a single counter. */
     public static final class ByHand extends Site {
         private static final AtomicInteger RUNNING = new AtomicInteger();
 

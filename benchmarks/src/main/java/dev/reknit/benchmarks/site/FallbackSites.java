@@ -5,7 +5,7 @@ import dev.reknit.Fallback;
 import io.github.resilience4j.core.SupplierUtils;
 import io.smallrye.faulttolerance.api.TypedGuard;
 
-/** With another answer where there is a failure. */
+/** Methods that return a fallback value on failure. */
 public final class FallbackSites {
     private static final String OTHER = "other";
 

@@ -9,7 +9,7 @@ import java.lang.instrument.Instrumentation;
 import net.bytebuddy.agent.builder.AgentBuilder;
 import net.bytebuddy.asm.Advice;
 
-/** An agent as Byte Buddy's documentation has it: advice on methods that have an annotation. */
+/** An agent written as in Byte Buddy's documentation: it adds advice to annotated methods. */
 public final class ByteBuddyAgent {
     private ByteBuddyAgent() {}
 

@@ -4,7 +4,7 @@ import org.aspectj.lang.ProceedingJoinPoint;
 import org.aspectj.lang.annotation.Around;
 import org.aspectj.lang.annotation.Aspect;
 
-/** An aspect that goes around methods that have an annotation and does nothing. */
+/** An aspect whose around advice on annotated methods only proceeds. */
 @Aspect
 public final class NoOpAspect {
     /** For AspectJ. */

@@ -1,6 +1,6 @@
 package dev.reknit.benchmarks.state;
 
-/** A small object, as one contender has it. */
+/** A small object, implemented by each contender. */
 public interface Account {
     /** Makes an account of one contender, with the balance 0. */
     static Account of(String by) {
@@ -14,10 +14,10 @@ public interface Account {
         };
     }
 
-    /** Does nothing, being able to go back. */
+    /** Opens a scope that could be rolled back, and does nothing in it. */
     void nothing();
 
-    /** Sets the balance, fails, and sets it back; returns as if nothing had been. */
+    /** Sets the balance, fails, and rolls back. Returns normally. */
     void fail(long balance);
 
     /** The balance. */

@@ -1,6 +1,6 @@
 package dev.reknit.benchmarks.state;
 
-/** A map of orders by their numbers, which are 0, 1, 2 and so on, as one contender has it. */
+/** A map of orders with the keys 0, 1, 2 and so on, implemented by each contender. */
 public interface Book {
     /** Makes a book of one contender, full of orders with the amount 0. */
     static Book of(String by, int entries) {
@@ -15,10 +15,10 @@ public interface Book {
         };
     }
 
-    /** Puts in other orders with these numbers, being able to go back until all are in. */
+    /** Replaces the orders with these ids in a scope that could be rolled back, and commits. */
     void keep(long[] ids, long amount);
 
-    /** Does the same, fails, and puts everything back; returns as if nothing had been. */
+    /** Replaces the orders with these ids, fails, and rolls back. Returns normally. */
     void fail(long[] ids, long amount);
 
     /** Describes an order. */

@@ -4,11 +4,14 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The log of restored states. */
+/** Controls the logging of rollbacks. */
 final class Logs {
     private Logs() {}
 
-    /** Switches it off in this process, so that a call that fails makes no event. */
+    /**
+     * Turns off the logging of rollbacks in this process, so that a failing call creates no event. Returns its
+     * argument.
+     */
     static <T> T quiet(T contender) {
         ((Logger) LoggerFactory.getLogger("reknit.checkpoint")).setLevel(Level.WARN);
         return contender;

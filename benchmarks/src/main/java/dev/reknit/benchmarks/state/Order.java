@@ -2,7 +2,7 @@ package dev.reknit.benchmarks.state;
 
 import java.io.Serializable;
 
-/** A value of the map, of all contenders that do not need one of their own. */
+/** A value of the map, for all contenders that do not need their own class. */
 final class Order implements Serializable {
     private static final long serialVersionUID = 1;
 

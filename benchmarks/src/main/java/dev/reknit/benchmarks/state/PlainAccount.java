@@ -2,7 +2,7 @@ package dev.reknit.benchmarks.state;
 
 import java.io.Serializable;
 
-/** Cannot go back. */
+/** The baseline, without rollback. */
 final class PlainAccount implements Account, Serializable {
     private static final long serialVersionUID = 1;
 

@@ -3,7 +3,7 @@ package dev.reknit.benchmarks.state;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Puts, and cannot go back. */
+/** The baseline: a plain map without rollback. */
 final class PlainBook implements Book {
     private final Map<Long, Order> orders = new HashMap<>();
 

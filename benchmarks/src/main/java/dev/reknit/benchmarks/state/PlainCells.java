@@ -40,7 +40,7 @@ final class PlainCells implements Cells {
         }
     }
 
-    /** A volatile variable is read between writes, so that they are not made one. */
+    /** Reads a volatile variable between writes, so that the JIT cannot merge them. */
     @Override
     public void setAgainInScope(long newValue) {
         for (int i = 0; i < COUNT && !over; i++) {

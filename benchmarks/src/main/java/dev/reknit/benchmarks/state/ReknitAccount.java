@@ -2,7 +2,7 @@ package dev.reknit.benchmarks.state;
 
 import dev.reknit.Checkpointed;
 
-/** The annotation. */
+/** An account that rolls back through {@code @Checkpointed}. */
 final class ReknitAccount implements Account {
     private String owner = "somebody";
     private long balance;

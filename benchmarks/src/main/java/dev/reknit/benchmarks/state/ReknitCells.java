@@ -43,7 +43,7 @@ final class ReknitCells implements Cells {
         }
     }
 
-    /** A volatile variable is read between writes, so that they are not made one. */
+    /** Reads a volatile variable between writes, so that the JIT cannot merge them. */
     @Override
     @Checkpointed
     public void setAgainInScope(long newValue) {

@@ -4,7 +4,7 @@ import dev.reknit.Checkpointed;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 
-/** Opens scopes of other threads and other objects than those that are measured. */
+/** Opens scopes that are unrelated to the measured threads and objects. */
 final class ScopeHolder {
     private int count;
 
@@ -17,7 +17,7 @@ final class ScopeHolder {
         }
     }
 
-    /** Is in a scope for a moment. */
+    /** Opens a scope, and closes it at once. */
     @Checkpointed
     void count() {
         count++;

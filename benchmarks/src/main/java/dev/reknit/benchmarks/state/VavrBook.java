@@ -3,7 +3,10 @@ package dev.reknit.benchmarks.state;
 import io.vavr.collection.HashMap;
 import io.vavr.collection.Map;
 
-/** A persistent map: each put makes another map that shares most with the one before. Going back is to forget it. */
+/**
+ * A persistent map: each put creates a new map that shares most of its structure with the old one. A rollback discards
+ * the new map.
+ */
 final class VavrBook implements Book {
     private Map<Long, Order> orders = HashMap.empty();
 

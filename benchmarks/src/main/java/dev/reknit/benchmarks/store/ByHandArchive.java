@@ -13,7 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-/** Code that knows the class, into our snapshots, which have checksums: many entries to a record. */
+/** A hand-written encoding into Reknit's checksummed snapshots, with many entries in each record. */
 final class ByHandArchive implements Archive {
     private static final int TYPE = 1;
     private static final int ENTRIES_OF_A_RECORD = 512;

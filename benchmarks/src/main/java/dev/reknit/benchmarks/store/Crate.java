@@ -14,7 +14,7 @@ final class Crate {
         this.state = state;
     }
 
-    /** Something of all fields. */
+    /** Returns a hash of all fields. */
     long hash() {
         return (id * 31 + receiver.hashCode()) * 31 + grams * 31 + state;
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.eclipse.store.storage.embedded.types.EmbeddedStorage;
 import org.eclipse.store.storage.embedded.types.EmbeddedStorageManager;
 
-/** A storage of its own for each map that is written; {@code storeRoot()} writes and syncs nothing. */
+/** Creates a separate storage for each map that is written. {@code storeRoot()} writes without an fsync. */
 final class EclipseStoreArchive implements Archive {
     private static final String NAME = "storage";
 

@@ -8,13 +8,16 @@ import org.eclipse.store.storage.embedded.types.EmbeddedStorage;
 import org.eclipse.store.storage.embedded.types.EmbeddedStorageManager;
 import org.jspecify.annotations.Nullable;
 
-/** A chain of objects, of which the last and the new one are stored. {@code store()} writes and syncs nothing. */
+/**
+ * A linked list of objects; an append stores the previous tail and the new one. {@code store()} writes without an
+ * fsync.
+ */
 final class EclipseStoreJournal implements Journal {
     private final EmbeddedStorageManager storage;
     private final Link first = new Link(new byte[Long.BYTES]);
     private Link last = first;
 
-    /** Fair, or most of many threads would not get through one iteration. */
+    /** The lock is fair; otherwise most threads would starve for a whole iteration. */
     private final Lock turn = new ReentrantLock(true);
 
     /** One record, and where the next one is. */

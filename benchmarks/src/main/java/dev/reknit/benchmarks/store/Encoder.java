@@ -12,7 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.apache.fory.memory.MemoryBuffer;
 
-/** Makes bytes of the arguments of one call, which libraries are given as an object, as one contender does. */
+/**
+ * Encodes the arguments of one call. Implemented by each contender; libraries are given the arguments as one object.
+ */
 public interface Encoder {
     /** The encoder of one contender. */
     static Encoder of(String by) {
@@ -26,10 +28,10 @@ public interface Encoder {
         };
     }
 
-    /** Encodes a call, where the one before stood, and returns the number of bytes. */
+    /** Encodes a call, overwriting the previous one, and returns the number of bytes. */
     int encode(long id, String receiver, long grams, int state);
 
-    /** As woven code can do it, with a checksum. */
+    /** A hand-written encoding with a checksum: the best that woven code could do. */
     final class ByHand implements Encoder {
         private static final int CAPACITY = 1 << 10;
 
@@ -49,12 +51,12 @@ public interface Encoder {
         }
     }
 
-    /** As woven code does it, with the checksum that the log makes of it. */
+    /** The encoding that woven code uses, plus the checksum that the log computes. */
     final class Reknit implements Encoder {
         private final CallEncoding calls = new CallEncoding(new ClassTable());
         private final CRC32C checksum = new CRC32C();
 
-        /** Takes the checksum, so that it has to be made. */
+        /** Holds the checksum, so that the JIT cannot eliminate its computation. */
         private long last;
 
         @Override
@@ -77,7 +79,7 @@ public interface Encoder {
         }
     }
 
-    /** Into a buffer that is used again. */
+    /** Encodes with Kryo into a reused buffer. */
     final class Kryo implements Encoder {
         private static final int CAPACITY = 1 << 10;
 
@@ -92,7 +94,7 @@ public interface Encoder {
         }
     }
 
-    /** Into a buffer that is used again. */
+    /** Encodes with Fory into a reused buffer. */
     final class Fory implements Encoder {
         private static final int CAPACITY = 1 << 10;
 
@@ -107,7 +109,7 @@ public interface Encoder {
         }
     }
 
-    /** Into an array that is used again, by a stream of its own for each call, since each is to be read by itself. */
+    /** Serializes into a reused array. Each call has its own stream, since each must be readable by itself. */
     final class JavaSerialization implements Encoder {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** Writes a new file; closing it forces it to the disk, only then gives it its name, and forces that. */
+/** Writes a new file under a temporary name. Closing it fsyncs the file, renames it, and fsyncs the folder. */
 final class ForcedFile extends OutputStream {
     private static final String NAME = "archive";
     private static final String UNBORN = "archive.tmp";

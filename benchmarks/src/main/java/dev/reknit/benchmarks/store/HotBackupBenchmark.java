@@ -16,8 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * {@code HotBackupBenchmark ROUNDS}: how many journaled calls one thread makes in a second, each safe before the next, while a store of a million entries is backed up into an empty folder
- * on the same disk, and for as long before and after.
+ * {@code HotBackupBenchmark ROUNDS}: measures the durable journaled calls per second of one thread, while a store of a
+ * million entries is backed up into an empty folder on the same disk. It also measures equally long periods before and
+ * after the backup.
  */
 public final class HotBackupBenchmark {
     private static final int ENTRIES = 1_000_000;

@@ -3,7 +3,7 @@ package dev.reknit.benchmarks.store;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Records in the order in which they were appended, as one contender keeps them. Safe for use by several threads. */
+/** An append-only sequence of records, implemented by each contender. Thread-safe. */
 public interface Journal extends AutoCloseable {
     /** Opens the journal of one contender in a folder, or begins one there. */
     static Journal open(String by, Path folder) throws IOException {
@@ -28,10 +28,13 @@ public interface Journal extends AutoCloseable {
         }
     }
 
-    /** Adds a record, and returns when it is as safe as it gets. */
+    /** Appends a record, and returns when it is as durable as the contender makes it. */
     void append(byte[] record);
 
-    /** Adds many records, each good until the next is asked for, in whatever way is quickest, and gets them into the file. */
+    /**
+     * Writes many records to the file in the fastest available way. Each array is valid only until the next is
+     * requested.
+     */
     void fill(Iterable<byte[]> records);
 
     /** Reads all records and adds up the first long of each. */

@@ -15,7 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Our encoding, whole and by the class that is woven, into our snapshots. The map that is loaded is a tracked one. */
+/**
+ * Writes the whole map into Reknit's snapshots, with Reknit's encoding of a woven class. Loading returns a tracked map.
+ */
 final class ReknitArchive implements Archive {
     private static final List<String> CLASSES = List.of(Parcel.class.getName());
     private static final long ROOT = 1;

@@ -10,7 +10,10 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** Our log. Forces before it returns, at once or after 1 ms; or writes and forces all the time behind the callers. */
+/**
+ * Reknit's log. It fsyncs before an append returns, at once or after 1 ms; or it writes and fsyncs continuously in the
+ * background.
+ */
 final class ReknitJournal implements Journal {
     private static final int TYPE = 1;
 

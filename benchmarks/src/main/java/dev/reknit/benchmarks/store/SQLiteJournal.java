@@ -16,7 +16,7 @@ final class SQLiteJournal implements Journal {
     private final Connection connection;
     private final PreparedStatement insert;
 
-    /** Fair, or most of many threads would not get through one iteration. */
+    /** The lock is fair; otherwise most threads would starve for a whole iteration. */
     private final Lock turn = new ReentrantLock(true);
 
     SQLiteJournal(Path folder) {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * differ, so they are called by turns, which JMH cannot do.
  */
 public final class TransferBenchmark {
-    /** In rounds. At the pace of a disk, the JIT takes long to see enough calls. */
+    /** The number of warm-up rounds. At disk speed, the JIT takes a long time to see enough calls. */
     private static final int WARM_UP = 25;
 
     private static final int ROUNDS = 5;

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A process that makes calls on a warehouse, or recovers it, and then ends at once, as if it were killed: without the checkpoint of an
- * orderly end, which would leave nothing to be made again.
+ * A process that makes calls on a warehouse, or recovers it, and then halts as if it were killed. An orderly shutdown
+ * would write a checkpoint, and leave nothing to replay.
  */
 final class WarehouseProcess {
     private static final int DIFFERENT = 1_000;
@@ -16,7 +16,10 @@ final class WarehouseProcess {
 
     private WarehouseProcess() {}
 
-    /** Takes how many calls to make, 0 for none; prints how many nanoseconds the constructor took. */
+    /**
+     * Runs the process. The argument is the number of calls to make, possibly 0. Prints the nanoseconds that the
+     * constructor took.
+     */
     public static void main(String[] arguments) {
         int calls = Integer.parseInt(arguments[0]);
         long begin = System.nanoTime();
@@ -34,7 +37,7 @@ final class WarehouseProcess {
         Runtime.getRuntime().halt(0);
     }
 
-    /** Calls on a new object are made in one process, and again in each of several. */
+    /** Makes calls on a new object in one process, and then replays them in each of several processes. */
     static void run(Path folder, int calls, int rounds, Figures into) throws IOException, InterruptedException {
         long unused = run(folder, Math.max(calls, 2 * DIFFERENT));
         for (int i = 0; i < rounds; i++) {

@@ -25,7 +25,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 public final class WorkflowsRun {
     private static final int ROUNDS = 9;
 
-    /** The optimizing compiler takes a method after some 15,000 calls. */
+    /** C2 compiles a method after about 15,000 calls. */
     private static final int WARM_UP_RUNS = 20_000;
 
     private static final int MAX_WARM_UP_TURNS = 25;

@@ -38,7 +38,12 @@ final class ChangePaths {
     private final Set<Long> known = new HashSet<>();
     private final Set<Long> arrays = new HashSet<>();
 
-    /** A field's name, an array's index, the key of a value, the element itself, or a list of the key itself. */
+    /**
+     * A slot in an object that refers to another object.
+     *
+     * @param part identifies the slot: a field name, an array index, the key of a map value, the element itself, or,
+     *     for a map key, a list that contains the key
+     */
     private record Place(long holder, Object part) {}
 
     ChangePaths(StateTree tree, long root) {

@@ -54,7 +54,7 @@ final class PendingRemovals {
         return removals;
     }
 
-    /** Removes those of the objects that were not created again. */
+    /** Applies the removals, except to objects that were created again afterwards. */
     static void apply(Store store, StoreIndex index, Map<Identity, Long> removals) {
         List<Identity> left = new ArrayList<>();
         removals.forEach((identity, position) -> {

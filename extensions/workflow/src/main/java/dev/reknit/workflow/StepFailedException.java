@@ -8,13 +8,13 @@ public final class StepFailedException extends RuntimeException {
 
     private final String exceptionClass;
 
-    /** Creates one from the class name, message and cause of the original. */
+    /** Creates the exception from the class name, message and cause of the original. */
     public StepFailedException(String exceptionClass, @Nullable String message, @Nullable Throwable cause) {
         super(exceptionClass + ": " + message, cause);
         this.exceptionClass = exceptionClass;
     }
 
-    /** Creates one whose message also says why the state of the original cannot be recorded. */
+    /** Creates the exception with a message that also says why the state of the original cannot be recorded. */
     public StepFailedException(
             String exceptionClass, @Nullable String message, String problem, @Nullable Throwable cause) {
         this(exceptionClass, message + " [its state cannot be recorded: " + problem + "]", cause);

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class WorkflowException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** Creates one whose message names the run and the remedy. */
+    /** Creates the exception. The message names the run and the remedy. */
     public WorkflowException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

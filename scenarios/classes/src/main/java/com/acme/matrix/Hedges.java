@@ -6,7 +6,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 
-/** {@code @Hedge} in each position. It is tested alone, since it changes what the other policies see. */
+/**
+ * Classes that have {@code @Hedge} in each possible position. It is tested alone, since it changes the attempts that
+ * other policies see.
+ */
 public final class Hedges {
     private Hedges() {}
 
@@ -25,7 +28,7 @@ public final class Hedges {
         }
     }
 
-    /** On private methods, which others call. */
+    /** Has the policy on private methods, which the public ones call. */
     public static final class Hidden implements Cell {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -48,7 +51,7 @@ public final class Hedges {
         }
     }
 
-    /** On static methods, which others call. */
+    /** Has the policy on static methods, which the instance methods call. */
     public static final class Shared implements Cell {
         @Override
         public String call(Callable<String> body) throws Exception {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Accounts of two kinds. It refers to a catalogue that other banks refer to as well. */
 @Checkpointed
 public class Bank {
-    /** Where it is. */
+    /** The location of a bank. */
     enum Place {
         NORTH,
         SOUTH
@@ -42,7 +42,7 @@ public class Bank {
         account.book(day, amount);
     }
 
-    /** Takes the money first, and may find then that it cannot. */
+    /** Credits the payee first, and then debits the payer, which may fail. */
     @Journaled
     void transfer(String from, String to, long amount) {
         open(to, false).book(0, amount);

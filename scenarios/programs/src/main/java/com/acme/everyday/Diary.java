@@ -24,7 +24,7 @@ import java.util.TreeMap;
 /** Values of many kinds, in collections within collections. */
 @Checkpointed(every = 6)
 public class Diary {
-    /** Something at a time. */
+    /** An appointment at a time of day. */
     record Appointment(LocalTime at, Duration length, Optional<String> with) implements Comparable<Appointment> {
         @Override
         public int compareTo(Appointment other) {
@@ -32,7 +32,7 @@ public class Diary {
         }
     }
 
-    /** How it was. */
+    /** The mood of a day. */
     enum Mood {
         GOOD,
         BAD

@@ -85,7 +85,7 @@ public final class Everyday implements Program {
         prices.close();
     }
 
-    /** Others refer to the catalogue and to the first order book. */
+    /** The catalogue and the first order book cannot be renewed, because other objects refer to them. */
     @Override
     public boolean isRenewable(int object) {
         return object > 1;

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An order, which others may change where they find it. */
+/** An order. Callers may modify it directly. */
 public class Order implements Cloneable {
-    /** How far it is. */
+    /** The status of an order. */
     enum Status {
         OPEN,
         FILLED {
@@ -58,7 +58,7 @@ public class Order implements Cloneable {
         return notes;
     }
 
-    /** Another one with the same notes: not a copy of them, they are the same. */
+    /** Returns a shallow copy with a new id. It shares the notes of this order. */
     Order copy(long number) {
         try {
             Order copy = (Order) clone();

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The orders of one market. Numbers them, and knows each by its number, its item, and as the last one. */
+/** The orders of one market. Numbers them, indexes them by number and by item, and refers to the latest one. */
 @Checkpointed(keep = 2)
 public class OrderBook {
     @Key
@@ -48,13 +48,16 @@ public class OrderBook {
         return order;
     }
 
-    /** Needs the service when it is made again: unlike {@link #place}, it changes no atomic, so the log has no values of it. */
+    /**
+     * Replaying this call needs the service: unlike {@link #place}, it changes no atomic variable, so the log has no
+     * values for it.
+     */
     @Journaled
     void quote(String item) {
         remember(item + " costs " + prices.of(item));
     }
 
-    /** Throws after half of its work if it is filled. */
+    /** Fills an order. Throws halfway through if the order is already filled. */
     @Journaled
     void fill(Order order) {
         order.amend(0);
@@ -78,7 +81,7 @@ public class OrderBook {
         last = last == order ? null : last;
     }
 
-    /** Everything at once, and then it turns out that it cannot be. */
+    /** Removes all orders, and then throws if there were more than {@code most}. */
     @Journaled
     void clear(int most) {
         int before = orders.size();
@@ -107,7 +110,7 @@ public class OrderBook {
         }
     }
 
-    /** Not journaled, and counts. */
+    /** Increments a counter without journaling. */
     void look() {
         looks++;
     }
@@ -116,7 +119,7 @@ public class OrderBook {
         return orders.isEmpty();
     }
 
-    /** One of them, handed out. */
+    /** Returns one of the orders, not a copy. */
     Order order(int number) {
         return List.copyOf(orders.values()).get(number % orders.size());
     }

@@ -3,7 +3,7 @@ package com.acme.everyday;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Somebody who has tasks, which know whose they are. */
+/** A person with tasks, each of which refers back to its owner. */
 public class Person {
     String name;
     private final List<Task> tasks = new ArrayList<>();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Something to be done, after others and before others, which know it, too. */
+/** A task with predecessors and successors. The references go in both directions. */
 public class Task {
     private String title;
     private final Set<Task> after = new LinkedHashSet<>();

@@ -152,7 +152,7 @@ final class Surroundings {
                 .isPresent();
     }
 
-    /** Whether it may be the object itself that is called. */
+    /** Returns whether the receiver of a call to this class may be the object itself. */
     private boolean isOwn(ClassModel owner) {
         return subject.types().is(subject.type().name(), owner.name())
                 || subject.types().is(owner.name(), subject.type().name());

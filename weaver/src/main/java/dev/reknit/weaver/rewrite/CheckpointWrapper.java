@@ -14,7 +14,7 @@ final class CheckpointWrapper extends StateWrapper {
     private final boolean handsOut;
 
     /**
-     * Creates one for a method.
+     * Creates the wrapper for a method.
      *
      * @param arguments whether the arguments are part of the state
      * @param testsResult whether a policy may reject the result

@@ -53,7 +53,7 @@ record LastWrite(Leases.Row lease, long changes, Piece appended, Piece carried) 
         return changes == 0 ? lease.holder().process() : lease.holder().process() + ":" + changes;
     }
 
-    /** Returns some leading parameters, followed by those of the {@link #CONDITION}. */
+    /** Returns the given parameters, followed by those of the {@link #CONDITION}. */
     Object[] parameters(Object... leading) {
         Object[] own = {
             lease.id(),

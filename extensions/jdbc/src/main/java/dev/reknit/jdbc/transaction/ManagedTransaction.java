@@ -174,7 +174,10 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         return pending;
     }
 
-    /** Rejects changes of objects while it is suspended: they would belong to this thread's unit, and so to it. */
+    /**
+     * Records whether the transaction is suspended. While it is, changes of objects are rejected: they would join this
+     * thread's atomic unit, and thus the suspended transaction.
+     */
     public void suspended(boolean is) {
         if (unit != null) {
             unit.refuseCalls(

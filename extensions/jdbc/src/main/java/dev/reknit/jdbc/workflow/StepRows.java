@@ -46,7 +46,7 @@ record StepRows(@Nullable KeyProvider keys) {
     /** A payload as it is stored. */
     record Sealed(String keyId, byte[] bytes) {}
 
-    /** Returns some parameters, followed by those of {@link #INSERT}. */
+    /** Returns the parameters {@code first}, followed by those of {@link #INSERT}. */
     Object[] parameters(StoredRun run, StoredRecord record, Object... first) {
         Sealed payload = seal(run.name(), run.id(), record.index(), record.payload());
         List<Object> all = new ArrayList<>(Arrays.asList(first));

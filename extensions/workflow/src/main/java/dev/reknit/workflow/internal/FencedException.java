@@ -8,7 +8,7 @@ package dev.reknit.workflow.internal;
 public final class FencedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** Creates one for the run as its former owner knew it. */
+    /** Creates the exception for a run, as its former owner knew it. */
     public FencedException(StoredRun run) {
         super("this process no longer owns a run of " + run.name() + " (epoch " + run.epoch() + ")");
     }

@@ -18,7 +18,7 @@ final class Halt extends Error {
     final String reason;
     final transient @Nullable StoredRecord unwritten;
 
-    /** Creates one with the next state of the run. The cause, if any, is for the caller. */
+    /** Creates a halt with the next state of the run. The cause, if any, is reported to the caller. */
     Halt(RunState state, long due, String reason, @Nullable Throwable cause, @Nullable StoredRecord unwritten) {
         super("the run stops here; do not catch this error", cause, false, false);
         this.state = state;

@@ -23,7 +23,7 @@ public final class Operations implements WorkflowsMXBean {
 
     private final RunStore store;
 
-    /** Creates them for a store, which the caller closes. */
+    /** Creates the operations on a store. The caller closes the store. */
     public Operations(RunStore store) {
         this.store = store;
     }

@@ -53,7 +53,7 @@ public final class EffectFingerprints {
     /** Whether recorders may hold splices that were rolled back. */
     private boolean staleSplices;
 
-    /** Creates those of a state whose objects have their numbers in a table. */
+    /** Creates the fingerprints for a state whose objects are numbered in the given table. */
     public EffectFingerprints(Object root, ObjectTable table) {
         this.root = root;
         this.labels = new ObjectLabels(root, table);

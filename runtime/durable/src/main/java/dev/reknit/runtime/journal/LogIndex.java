@@ -138,7 +138,10 @@ public final class LogIndex implements RecordReader {
         }
     }
 
-    /** Returns the object with a number. Creates it under a name and key if the log has nothing of it. */
+    /**
+     * Returns the object with the given number. If the log has no named object with that number, registers one under
+     * the given name and key.
+     */
     public synchronized LoggedObject findOrName(long number, String name, @Nullable String key) {
         LoggedObject known = objects.get(number);
         return known != null && known.named() != null ? known : name(number, name, key);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public record StoredArguments(DeclaredMethod method, ByteBuffer classes, ByteBuffer values) {
-    /** Returns those of a record; null if it has none. */
+    /** Returns the arguments stored in a record; null if it has none. */
     public static @Nullable StoredArguments of(CommitRecord record) {
         ByteBuffer from = record.arguments().duplicate();
         if (!from.hasRemaining()) {

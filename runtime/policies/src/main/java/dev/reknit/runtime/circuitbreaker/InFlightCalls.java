@@ -17,7 +17,10 @@ final class InFlightCalls {
     private static final int COUNT_BITS = 24;
     private static final long COUNT_MASK = (1L << COUNT_BITS) - 1;
 
-    /** Each has the number of its part, modulo 2^40, above the count. */
+    /**
+     * The ring of counters. Each holds the number of its part, modulo 2^40, in the high bits, and the count in the low
+     * bits.
+     */
     private final AtomicLongArray places = new AtomicLongArray(PLACES);
 
     /** The calls whose counter was reused. */
@@ -26,7 +29,11 @@ final class InFlightCalls {
     private final long slowSteps;
     private final long partSteps;
 
-    /** Creates an empty count. A call is slow once it has taken more than the given steps. */
+    /**
+     * Creates an empty counter.
+     *
+     * @param slowSteps the duration, in steps of 1,024 ns, above which a call is slow
+     */
     InFlightCalls(long slowSteps) {
         this.slowSteps = slowSteps;
         this.partSteps = Math.max(1, -Math.floorDiv(-slowSteps, PARTS));
@@ -99,7 +106,7 @@ final class InFlightCalls {
         return part << COUNT_BITS | count;
     }
 
-    /** Returns by how many parts a part is ahead of that of a counter. */
+    /** Returns the difference between a part and the part that the packed counter {@code found} belongs to. */
     private static long ahead(long part, long found) {
         return (part << COUNT_BITS) - (found & ~COUNT_MASK) >> COUNT_BITS;
     }

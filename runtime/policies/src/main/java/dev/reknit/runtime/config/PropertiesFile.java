@@ -50,7 +50,7 @@ public final class PropertiesFile {
         return read(name, content).settings();
     }
 
-    /** Its settings in their order, each with {@code name:line} as its origin. */
+    /** Returns the settings in file order, each with {@code name:line} as its origin. */
     public List<Setting> settings() {
         return settings;
     }
@@ -156,7 +156,10 @@ public final class PropertiesFile {
         return new Setting(key, unescaped(hasEscapedPath ? marked(escaped) : escaped, first), name + ":" + first);
     }
 
-    /** Marks each backslash that looks like a separator, so that the path is rejected instead of misread. */
+    /**
+     * Inserts a marker at each backslash that is not a valid escape, and so was probably meant as a path separator. The
+     * path is then rejected instead of misread.
+     */
     private static String marked(String path) {
         return Pattern.compile("\\\\(?:[\\\\/ :=#!\"']|u\\p{XDigit}{4}|(.))")
                 .matcher(path)

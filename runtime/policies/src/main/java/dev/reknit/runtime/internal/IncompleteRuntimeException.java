@@ -17,12 +17,12 @@ public final class IncompleteRuntimeException extends IllegalStateException {
     /** Matches text, because the JVM keeps only the text of the failure of a class initializer. */
     private static final Pattern MISSING = Pattern.compile("(?:NoClassDefFoundError|ClassNotFoundException): (\\S+)");
 
-    /** Creates one whose message names the missing part and the remedy. */
+    /** Creates the exception. The message names the missing part and the remedy. */
     public IncompleteRuntimeException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 
-    /** Creates one for a class, by its binary name. */
+    /** Returns an exception for a missing class, given by its binary name. */
     public static IllegalStateException missing(String name, Throwable cause) {
         return new IncompleteRuntimeException(
                 "The Reknit runtime is incomplete: " + name + " is missing. Put reknit-runtime and its dependencies on"

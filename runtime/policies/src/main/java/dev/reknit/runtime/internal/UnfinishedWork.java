@@ -25,7 +25,7 @@ public final class UnfinishedWork {
     private final List<Watched> running = new ArrayList<>(0);
     private @Nullable Runnable atEnd;
 
-    /** Creates it without any work. */
+    /** Creates an instance with no work. */
     public UnfinishedWork() {}
 
     /** Adds work that ends when a stage completes. */

@@ -17,12 +17,12 @@ public final class Counter implements Instrument {
 
     Counter() {}
 
-    /** Counts one. */
+    /** Increments the counter by one. */
     public void increment() {
         count.increment();
     }
 
-    /** Counts several. */
+    /** Increments the counter by the given amount. */
     public void add(long more) {
         count.add(more);
     }

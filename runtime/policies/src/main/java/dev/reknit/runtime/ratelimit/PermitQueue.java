@@ -26,7 +26,7 @@ final class PermitQueue {
     private Cancellable timer = () -> {};
     private long nextPermitNanos;
 
-    /** No deadline is earlier. */
+    /** A lower bound for the deadlines of all waiting calls. */
     private long earliestNanos;
 
     private record Waiting(int permits, long deadline) {}
@@ -42,9 +42,11 @@ final class PermitQueue {
     }
 
     /**
-     * Completes a request, now or later, with {@link Limit#TAKEN}, or with the time after which to call again.
+     * Requests permits. The future completes, now or later, with {@link Limit#TAKEN}, or if the request is rejected,
+     * with the nanoseconds after which to try again.
      *
-     * @param request has no dependents yet, which would run under the lock; cancel it to leave the queue
+     * @param request must not have dependent stages yet, since they would run under the lock; cancel it to leave the
+     *     queue
      */
     void add(CompletableFuture<Long> request, int permits, long maxWaitNanos) {
         long now = clock.nanoTime();

@@ -85,14 +85,17 @@ final class OutlierDetector {
 
         boolean onTrial;
 
-        /** Whether it would have been ejected but for the share, and until when others are preferred. */
+        /**
+         * Whether the instance would have been ejected but for the limit on the ejected share, and until when others
+         * are preferred.
+         */
         boolean demoted;
 
         long demotedUntil;
 
         /**
-         * Whether it was ejected for a reason other than consecutive failures, and not chosen since. Successes of calls
-         * that began earlier do not return it.
+         * Whether the instance was ejected for a reason other than consecutive failures, and not chosen since.
+         * Successes of calls that began earlier do not end the ejection.
          */
         boolean firm;
 

@@ -20,9 +20,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the loss of a local file from reaching the site. While a store is open, only its own deletions are shipped. When
- * it has been closed, a file may be gone for either reason, so the first shipment is audited: a file that the store
- * still needs stays at the site, and if the site lacks it too, nothing is shipped.
+ * Prevents the loss of a local file from being shipped to the site. While a store is open, only its own deletions are
+ * shipped. After it has been closed, a missing file may have been deleted or lost, so the first shipment is audited: a
+ * file that the store still needs stays at the site, and if the site lacks it too, nothing is shipped.
  */
 final class LossGuard {
     private final Folder folder;
@@ -37,9 +37,10 @@ final class LossGuard {
     }
 
     /**
-     * Adds the lost files to the local ones, which begin with the oldest segment.
+     * Returns the local files, plus the site's copies of files that were lost locally.
      *
-     * @throws StoreCorruptException if the result would not restore
+     * @param local the local files, starting with the oldest segment
+     * @throws StoreCorruptException if the store could not be restored from the result
      */
     List<StoreFiles.Part> complete(List<StoreFiles.Part> local, PinnedStore.Pin pin) throws IOException {
         if (isComplete) {
@@ -65,7 +66,10 @@ final class LossGuard {
         return List.copyOf(parts.values());
     }
 
-    /** The store prunes a segment only after the site has dropped it. */
+    /**
+     * Returns the segments before {@code oldest} that only the site has. They were lost, because the store prunes a
+     * segment only after the site has dropped it.
+     */
     private List<String> lostSegments(String oldest) throws IOException {
         Predicate<String> isEarlier = each -> StoreLayout.isSegment(each) && each.compareTo(oldest) < 0;
         boolean adjoins =

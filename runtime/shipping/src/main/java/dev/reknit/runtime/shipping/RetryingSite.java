@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Retries the failed requests of a site with exponential backoff, for work that has no next round. */
+/**
+ * Retries the failed requests of a site with exponential backoff. For one-off operations, which no periodic task would
+ * repeat.
+ */
 final class RetryingSite implements Site {
     private static final int ATTEMPTS = 7;
 

@@ -64,7 +64,7 @@ public final class Snapshots {
         return Segments.numbers(folder, Snapshot.SUFFIX);
     }
 
-    /** Returns those whose headers are valid, and reports nothing about the others. */
+    /** Returns the snapshots whose headers are valid, and silently skips the others. */
     static List<Snapshot> headers(Folder folder) throws IOException {
         List<Snapshot> found = new ArrayList<>();
         for (long each : numbers(folder)) {

@@ -9,7 +9,7 @@ public class LaterLine extends Line {
         this.side = side;
     }
 
-    /** Makes one. Who calls the constructor and passes it on as a line has both loaded by the verifier, before the orders. */
+    /** Creates a line. If callers used the constructor, the verifier would load both classes before the orders. */
     public static Line of(String item, int count, Side side) {
         return new LaterLine(item, count, side);
     }

@@ -62,7 +62,7 @@ public final class Comparison {
     /** The hashes of the same entry as {@link #own}, by member. */
     private final Map<Peer, Hashes> known = new TreeMap<>(Comparator.comparing(Peer::name));
 
-    /** By the identity of the encoded state, so that unchanged objects are not hashed again. */
+    /** Cached hashes, keyed by the identity of the encoded state, so that unchanged objects are not hashed again. */
     private final Map<Object, StateHash> cache = new WeakHashMap<>();
 
     private final Set<ObjectState> undecided = new HashSet<>();
@@ -208,7 +208,10 @@ public final class Comparison {
         }
     }
 
-    /** Returns false if more answers could change the result. */
+    /**
+     * Picks the winning state of an object from the known hashes. Returns false if more answers could change the
+     * result.
+     */
     private boolean decide(ObjectState object, int members) {
         StateHash here = Objects.requireNonNull(own.objects.get(object.object())).hash;
         Map<Long, Map<Peer, Vote>> groups = new LinkedHashMap<>();
@@ -247,7 +250,10 @@ public final class Comparison {
         return true;
     }
 
-    /** Returns false if it has to be tried again. */
+    /**
+     * Repairs a diverged object by copying it from one of the sources. Returns false if the repair has to be tried
+     * again.
+     */
     private boolean repair(ObjectState object, Set<Peer> sources) {
         for (Peer source : sources) {
             if (object.repaired() != null

@@ -10,7 +10,7 @@ public final class EncodedCheckpoint {
     private long root;
     private long base;
 
-    /** Creates one whose encoding writes to the given records. */
+    /** Creates a checkpoint. The encoding must write to the given records. */
     public EncodedCheckpoint(EncodedRecords records, GraphEncoding encoding) {
         this.records = records;
         this.encoding = encoding;
@@ -42,7 +42,7 @@ public final class EncodedCheckpoint {
         return root;
     }
 
-    /** Returns the position from which on it has all changes; 0 if it has the whole state. */
+    /** Returns the journal position since which this checkpoint has all changes; 0 if it has the whole state. */
     public long base() {
         return base;
     }

@@ -269,7 +269,7 @@ public final class Compactor implements StoreExtension {
         }
     }
 
-    /** Returns whether it has written a pack. */
+    /** Runs one compaction, and returns whether it has written a pack. */
     private boolean compact(int maxFileOwners, boolean isRequested) {
         DirectAccess direct = access;
         if (direct == null || store.isClosed() || store.store().failure() != null) {

@@ -48,7 +48,7 @@ final class RemovedBytes {
         }
     }
 
-    /** Returns whether the removed objects take at least some bytes, and half of the store. */
+    /** Returns whether the removed objects take at least {@code minBytes}, and at least half of the store. */
     boolean areHalfOfTheStore(long journalBytes, long minBytes) {
         long objects = inJournal.get();
         long remaining = index.log().size() - index.log().removed().size();
@@ -57,7 +57,10 @@ final class RemovedBytes {
                 && 2 * removed >= packBytes() + journalBytes + index.files().bytes();
     }
 
-    /** Starts the count again, also if the compaction then fails, so that not every removal repeats it. */
+    /**
+     * Resets the estimate when a compaction starts. It stays reset if the compaction fails, so that not every removal
+     * triggers another attempt.
+     */
     void compacting(boolean mergesAll) {
         inJournal.set(0);
         if (mergesAll) {

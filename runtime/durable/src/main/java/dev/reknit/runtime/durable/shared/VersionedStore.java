@@ -81,7 +81,7 @@ public interface VersionedStore extends SharedStore {
         /** Returns a number that rises with each write. */
         long writes();
 
-        /** Makes it match no version any more, because it has writes that may never be committed. */
+        /** Marks this store as matching no version, because it has writes that may never be committed. */
         void discard();
 
         boolean isDiscarded();
