@@ -52,10 +52,15 @@ public final class ClusterClock {
         return index > 0 ? Math.max(atMost, values[index - 1]) : atMost;
     }
 
-    /** Records the time that a member has just reported. A slow answer replaces no earlier reading. */
+    /**
+     * Records the time that a member has just reported. A slow answer replaces no earlier reading. It may be as old as
+     * its round trip, so only a difference beyond that counts as skew.
+     */
     synchronized void read(String member, long millis, long roundTripMillis) {
-        if (roundTripMillis <= TOLERANCE_MILLIS / 2 || !offsets.containsKey(member)) {
-            offsets.put(member, millis - monotonic.getAsLong());
+        boolean slow = roundTripMillis > TOLERANCE_MILLIS / 2;
+        if (!slow || !offsets.containsKey(member)) {
+            long age = slow ? Math.max(0, Math.min(wall.getAsLong() - millis, roundTripMillis)) : 0;
+            offsets.put(member, millis + age - monotonic.getAsLong());
             sort();
         }
     }

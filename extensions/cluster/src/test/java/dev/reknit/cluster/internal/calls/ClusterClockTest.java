@@ -3,6 +3,7 @@ package dev.reknit.cluster.internal.calls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,20 @@ class ClusterClockTest {
         assertThat(clock.millis()).isEqualTo(START);
         elapsed = 2_000;
         assertThat(clock.millis()).isEqualTo(START + 2_000);
+    }
+
+    @Test
+    void slowFirstAnswers_overruleOnlyAClockThatIsOffByMoreThanTheirDelay() {
+        elapsed = 6_000;
+        clock.read("b", START, 6_000);
+        clock.read("c", START, 6_000);
+        assertThat(clock.millis()).isEqualTo(START + 6_000);
+
+        skew = DAY;
+        clock.retain(List.of());
+        clock.read("b", START, 6_000);
+        clock.read("c", START, 6_000);
+        assertThat(clock.millis()).isEqualTo(START + 6_000);
     }
 
     @Test
