@@ -14,9 +14,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A map in a file, as one contender keeps it. */
+/** Stores a map in a file. Implemented by each contender. */
 public interface Archive {
-    /** Writes the map and returns when it is safe; a file that is there already is replaced. */
+    /** Writes the map, replacing any existing file, and returns when it is durable. */
     void write(Path folder, HashMap<Long, Parcel> parcels) throws IOException;
 
     /** Reads the map that was written last. */

@@ -46,9 +46,12 @@ public final class Classification {
     /** For a method without settings. */
     public static final Classification DEFAULT = new Classification();
 
-    /** A holder, so that calls that succeed load no verdict. */
+    /** A holder class, so that successful calls do not load {@link Verdict}. */
     private static final class Unreadable {
-        /** An answer for all policies but breakers, which cannot know whether the callee has failed. */
+        /**
+         * The verdict for an unreadable response. All policies treat it as an answer, except for breakers, which cannot
+         * know whether the callee has failed.
+         */
         static final Verdict VERDICT = new Verdict(false, Repeat.NEVER, Duration.ZERO);
     }
 
@@ -263,7 +266,10 @@ public final class Classification {
         return verdict;
     }
 
-    /** An inner retry attaches its earlier attempts as suppressed. Libraries attach diagnostics, which say nothing. */
+    /**
+     * Returns whether an earlier attempt, which an inner retry has attached as a suppressed exception, may have reached
+     * the callee. Suppressed exceptions that libraries add as diagnostics are ignored.
+     */
     private boolean wasSentEarlier(@Nullable Object self, List<Throwable> chain) {
         return chain.stream()
                 .flatMap(each -> Arrays.stream(each.getSuppressed()))
@@ -348,13 +354,13 @@ public final class Classification {
         return idempotent != null && idempotent;
     }
 
-    /** Returns how the calls affect the calls around them. */
+    /** Returns how calls of the method affect the calls that enclose them. */
     Effect effect() {
         return effect;
     }
 
     /**
-     * Returns what is known about the idempotency of a call. Only under an HTTP classifier does it need evidence.
+     * Returns the known idempotency of a call. Evidence is required only if the method has an HTTP classifier.
      *
      * @param outcome the exception or result of an attempt; null if there is none
      */
@@ -405,7 +411,10 @@ public final class Classification {
         return found;
     }
 
-    /** Returns whether an outcome has a status that may be the answer to a redirected request, without showing it. */
+    /**
+     * Returns whether the status of an outcome may belong to a redirected request, without the response showing the
+     * redirect.
+     */
     boolean mayHideRedirect(@Nullable Object outcome) {
         if (!readsHttp || connectsOnce || outcome == null) {
             return false;

@@ -63,7 +63,10 @@ final class FastPaths {
         GATES.forEach(Gate::forget);
     }
 
-    /** Makes calls that may be repeated keep a mark from now on. */
+    /**
+     * Enables {@link AttemptMark}s: from now on, every call that may be repeated tracks the non-idempotent calls within
+     * it.
+     */
     static synchronized void useMarks() {
         if (!AttemptMark.isUsed()) {
             AttemptMark.use();
@@ -76,7 +79,7 @@ final class FastPaths {
         GATES.removeIf(each -> each.target().site().owner().getClassLoader() == loader);
     }
 
-    /** Drops one gate, for the same reason. */
+    /** Drops one gate, so that a change of the configuration does not recreate its state. */
     static synchronized void unregister(Gate gate) {
         GATES.remove(gate);
     }

@@ -268,7 +268,8 @@ public final class Run {
     }
 
     /**
-     * Returns the work that keeps the permit of the attempt; null if it has no permit.
+     * Returns the tracker of work that outlives the attempt and holds its bulkhead permit; null if the attempt has no
+     * such permit.
      *
      * @hidden Internal; not part of the API.
      */
@@ -369,7 +370,9 @@ public final class Run {
         }
     }
 
-    /** The caller has completed or cancelled its stage, and so receives only the value that the stage has. */
+    /**
+     * Called when the caller has completed or cancelled its stage itself, and so receives only the value of that stage.
+     */
     void preempted(@Nullable Object received) {
         value = received;
         failure = null;
@@ -452,7 +455,7 @@ public final class Run {
         }
     }
 
-    /** Whether the call is over and {@link #value()} is its result; read by woven code. */
+    /** Returns whether the call has ended and {@link #value()} is its result. Called by woven code. */
     public boolean isOver() {
         return over;
     }

@@ -7,7 +7,7 @@ import dev.reknit.Retry;
 public interface Marked {
     String mark();
 
-    /** Guarded, because it stands in the interface. */
+    /** Guarded, because it is declared in the annotated interface. */
     default String markTwice() {
         return mark() + " twice";
     }

@@ -32,7 +32,7 @@ public final class Alternates {
         }
     }
 
-    /** On private methods, which others call. */
+    /** Has the policy on private methods, which the public ones call. */
     public static final class Hidden implements Cell {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -63,7 +63,7 @@ public final class Alternates {
         }
     }
 
-    /** On static methods, which others call. */
+    /** Has the policy on static methods, which the instance methods call. */
     public static final class Shared implements Cell {
         @Override
         public String call(Callable<String> body) throws Exception {

@@ -3,7 +3,7 @@ package com.acme.matrix;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 
-/** Policies that annotations of the team's own carry. */
+/** Classes that get their policies from custom annotations. */
 public final class ByOwnAnnotation {
     private ByOwnAnnotation() {}
 
@@ -36,7 +36,7 @@ public final class ByOwnAnnotation {
         }
     }
 
-    /** On the methods, by another that carries it. */
+    /** On the methods, through a custom annotation that is itself annotated with another. */
     public static class Deeper implements Cell {
         @Partner
         @Override

@@ -3,11 +3,13 @@ package com.acme.matrix;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 
-/** A call that is to be guarded by policies that stand somewhere, and runs what a test gives it. */
+/**
+ * A guarded call that runs the body given by a test. The implementations differ in where their policies are declared.
+ */
 public interface Cell {
-    /** Runs it, for a plain result. */
+    /** Runs the body in a blocking method. */
     String call(Callable<String> body) throws Exception;
 
-    /** Runs it, for a stage. */
+    /** Runs the body in a method that returns a stage. */
     CompletionStage<String> later(Callable<CompletionStage<String>> body) throws Exception;
 }

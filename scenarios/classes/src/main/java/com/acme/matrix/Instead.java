@@ -5,7 +5,7 @@ import dev.reknit.FallbackHandler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Answers for methods of both kinds. */
+/** A fallback for both blocking and asynchronous methods. */
 final class Instead implements FallbackHandler<Object> {
     @Override
     public Object handle(FailedCall call) {

@@ -39,7 +39,7 @@ public final class OnMethods {
         }
     }
 
-    /** On private methods, which others call. */
+    /** Has the policies on private methods, which the public ones call. */
     public static final class Hidden implements Cell {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -72,7 +72,7 @@ public final class OnMethods {
         }
     }
 
-    /** On static methods, which others call. */
+    /** Has the policies on static methods, which the instance methods call. */
     public static final class Shared implements Cell {
         @Override
         public String call(Callable<String> body) throws Exception {

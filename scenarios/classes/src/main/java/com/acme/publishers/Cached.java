@@ -5,7 +5,7 @@ import dev.reknit.FallbackHandler;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Answers for both kinds. */
+/** A fallback for both kinds of publisher. */
 final class Cached implements FallbackHandler<Object> {
     @Override
     public Object handle(FailedCall call) {

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Tasks and people that know each other both ways. Whoever asks for a task gets the task itself. */
+/** Tasks and people that refer to each other. Getters return the tasks themselves, not copies. */
 @Checkpointed(every = 4)
 public class Board {
     private List<Task> tasks = new ArrayList<>();
@@ -32,7 +32,7 @@ public class Board {
         }
     }
 
-    /** A new one, after one that is there. */
+    /** Adds a new task as the successor of an existing one. */
     @Journaled
     void takeAfter(Task first, Task task) {
         task.follow(first);
@@ -67,7 +67,7 @@ public class Board {
         tasks.remove(task);
     }
 
-    /** Throws when it comes to one that is done. */
+    /** Marks all tasks as done; throws at the first one that already is. */
     @Journaled
     void finishAll() {
         for (Task each : tasks) {

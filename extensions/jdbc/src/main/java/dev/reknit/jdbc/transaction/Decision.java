@@ -24,7 +24,7 @@ final class Decision {
     /** The server that is known to have the row. */
     private String server = "";
 
-    /** The earlier rows that its transaction deletes. */
+    /** The earlier decision rows that this row's transaction deletes. */
     private List<Decision> obsolete = List.of();
 
     Decision(DecisionTable table, AtomicUnit unit, List<Participant> others) {
@@ -44,7 +44,12 @@ final class Decision {
                         ? CarriedTails.insert(connection, table, table.schema(), log)
                         : null;
                 if (tail == null) {
-                    log.log().hasten(log.position()); // The store writes while the row is inserted.
+                    log.log()
+                            .hasten(
+                                    log
+                                            .position()); // Start the store's write now, so that it overlaps with the
+                                                          // insert of
+                    // the row.
                 } else if (first == null) {
                     first = log;
                     firstTail = tail;

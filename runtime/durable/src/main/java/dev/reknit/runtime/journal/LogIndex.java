@@ -115,7 +115,7 @@ public final class LogIndex implements RecordReader {
         return declared;
     }
 
-    /** Gives the object with a number a name and key, and returns it. */
+    /** Assigns a name and key to the object with the given number, and returns the object. */
     public synchronized LoggedObject name(long number, String name, @Nullable String key) {
         Named named = new Named(name.intern(), key);
         LoggedObject object = object(number);
@@ -214,7 +214,7 @@ public final class LogIndex implements RecordReader {
         return numbers.getOrDefault(new Named(name, key), 0L);
     }
 
-    /** Lets an object be found by another name. */
+    /** Moves an object's index entry from one name to another. */
     public synchronized void pass(String from, String to, @Nullable String key, long number) {
         if (number != 0) {
             remove(new Named(from, key), number);
@@ -249,7 +249,7 @@ public final class LogIndex implements RecordReader {
         return !pendingRemovals.isEmpty() && pendingRemovals.containsKey(number);
     }
 
-    /** Returns all such objects. */
+    /** Returns all objects whose {@linkplain #isRemovalPending removal is pending}. */
     public List<Named> pendingRemovals() {
         List<Named> names = new ArrayList<>(0);
         for (long number : pendingRemovals.keySet()) {
@@ -261,7 +261,10 @@ public final class LogIndex implements RecordReader {
         return names;
     }
 
-    /** Returns the position from which the log has to be kept for such objects; {@link Long#MAX_VALUE} if there are none. */
+    /**
+     * Returns the position from which the log has to be kept for pending removals; {@link Long#MAX_VALUE} if there are
+     * none.
+     */
     public long pendingRemovalsFrom() {
         return pendingRemovals.entrySet().stream()
                 .filter(each -> nameOf(each.getKey()) != null)
@@ -292,7 +295,10 @@ public final class LogIndex implements RecordReader {
         return removed;
     }
 
-    /** Forgets the records up to a position, which packs have, and the passive objects without a later one. */
+    /**
+     * Discards the records up to a position, which are now in packs, and the objects that are not live and have no
+     * later record.
+     */
     public void discardUpTo(long position, Predicate<Named> isLive) {
         for (LoggedObject each : objects.values()) {
             each.discardUpTo(position);
@@ -318,7 +324,7 @@ public final class LogIndex implements RecordReader {
         }
     }
 
-    /** Returns the first declared objects after one. */
+    /** Returns up to {@code limit} declared objects that follow {@code previous} in the order of name and key. */
     public synchronized List<Named> after(Named previous, int limit) {
         sorted = sorted == null ? new TreeSet<>(numbers.keySet()) : sorted;
         List<Named> page = new ArrayList<>();
@@ -341,7 +347,7 @@ public final class LogIndex implements RecordReader {
         return endedWell > position;
     }
 
-    /** Passes on the name and key of each declared object. */
+    /** Passes the name and key of each declared object to a consumer. */
     public void names(BiConsumer<String, @Nullable String> to) {
         numbers.keySet().forEach(each -> to.accept(each.name(), each.key()));
     }

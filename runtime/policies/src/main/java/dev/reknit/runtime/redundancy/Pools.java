@@ -31,14 +31,14 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
     private final Environment environment;
     private final Set<Group> groups = Collections.newSetFromMap(new WeakHashMap<>());
 
-    /** Held, since the registry does not hold it. */
+    /** A strong reference to the meters, since the registry keeps none. */
     private final MeterSet meters;
 
     private final PoolLifelines lifelines;
     private final boolean votes;
     private final boolean ofReplicas;
 
-    /** The names of the instances, and the size of the largest group, when there last was one. */
+    /** The last known names of the instances and size of the largest group. They are kept after all groups are gone. */
     private volatile List<String> instances = List.of();
 
     private volatile int size;
@@ -194,7 +194,10 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
         controls().forEach(Pool::clearPreference);
     }
 
-    /** Returns the pools with a member, or else all, so that the first reports the valid ids. */
+    /**
+     * Returns the pools that have a member with the given id. If none has, returns all pools, so that the first one
+     * rejects the id and lists the valid ones.
+     */
     private List<Pool> having(String id) {
         List<Pool> found = controls().stream()
                 .filter(each ->

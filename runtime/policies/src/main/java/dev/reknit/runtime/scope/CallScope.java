@@ -69,9 +69,9 @@ public final class CallScope {
     }
 
     /**
-     * Returns the key of a call as other processes see it.
+     * Returns the key of a call as text, for use by other processes.
      *
-     * @throws IllegalArgumentException if it has no such form
+     * @throws IllegalArgumentException if the key has no text form
      */
     public String keyText(@Nullable Object self, @Nullable Object key) {
         try {
@@ -81,7 +81,10 @@ public final class CallScope {
         }
     }
 
-    /** Records the settings that now apply to the state, and reports if they replace another method's. */
+    /**
+     * Records this method's settings for the shared state. Publishes {@code SettingsDiffer} if another method that
+     * shares the state has different settings.
+     */
     public void announce(Object settings) {
         Site site = context.method().site();
         Announced now = new Announced(site, scope, settings);
@@ -114,7 +117,7 @@ public final class CallScope {
 
     private record Announcements(Map<String, Announced> byPolicy) {}
 
-    /** A holder, so that other scopes do not load the cache. */
+    /** A holder class, so that the cache is loaded only for the instance scope. */
     private static final class InstanceIds {
         static final Cache<Object, UUID> ALL =
                 Caffeine.newBuilder().executor(Runnable::run).weakKeys().build();

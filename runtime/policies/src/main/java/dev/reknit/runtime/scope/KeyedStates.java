@@ -20,7 +20,10 @@ public abstract class KeyedStates<S> {
 
     private volatile ConcurrentHashMap<Object, S> states = new ConcurrentHashMap<>();
 
-    /** Beside the map, because a key that the application has modified can no longer be found or removed there. */
+    /**
+     * All entries, kept in addition to the map, because a key that the application has modified can no longer be found
+     * or removed there.
+     */
     private List<Entry<S>> entries = new ArrayList<>();
 
     private int sweepAt = MIN_SWEEP;
@@ -31,8 +34,8 @@ public abstract class KeyedStates<S> {
     protected abstract S create();
 
     /**
-     * Takes a state out of use if it is idle. A thread that has just looked it up must be able to notice, and then call
-     * {@link #add}. Called with this object's lock.
+     * Retires a state if it is idle, and returns whether it did. A thread that has just looked the state up must be
+     * able to detect that it is retired, and then call {@link #add}. Called with this object's lock held.
      */
     protected abstract boolean retire(S state);
 

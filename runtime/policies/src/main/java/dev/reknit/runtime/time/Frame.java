@@ -25,7 +25,7 @@ class Frame extends AtomicLong {
     static final int BOUND = 2;
     static final int BUSY = 3;
 
-    /** Its owner is changing. */
+    /** The state while another thread is taking ownership of the frame. */
     static final long TAKEN_OVER = BUSY;
 
     /** The time is up and the thread is being interrupted. */
@@ -39,7 +39,7 @@ class Frame extends AtomicLong {
 
     private transient WeakReference<@Nullable Thread> owner = NOBODY;
 
-    /** The idle state while the owner is the same; only the owner reads it. */
+    /** The idle state to return to after a call of the current owner; only the owner reads it. */
     private long idle;
 
     /** When the call began; only the owner reads it. */
@@ -75,14 +75,14 @@ class Frame extends AtomicLong {
         begun = nanos;
     }
 
-    /** Ends the call of the owner if it began after another of its calls. */
+    /** Ends the owner's call in this frame if it began after the call in {@code outer}. */
     final void endIfWithin(Frame outer) {
         if (begun > outer.begun && !end() && hasFired()) {
             boolean ignored = endFired();
         }
     }
 
-    /** Ends the call of the owner; false if the time was up before. */
+    /** Ends the owner's call. Returns false if the call has already timed out. */
     final boolean end() {
         long state = get();
         return isRunning(state) && compareAndSet(state, idle);

@@ -108,7 +108,10 @@ public final class Standby implements AutoCloseable {
         return attempt("list the repositories", () -> BackupShipper.cargoes(site));
     }
 
-    /** An idle primary ships nothing; its heartbeat shows that the state is still current. */
+    /**
+     * Describes a shipped state. An idle primary ships nothing, so its heartbeat is used to show that the state is
+     * still current.
+     */
     private Shipment shipment(Manifest manifest, long token) throws IOException {
         Heartbeat beat = Heartbeat.read(site, manifest.name().token());
         long asOf = beat != null && beat.position() == manifest.position() ? beat.asOfMillis() : 0;
@@ -164,7 +167,10 @@ public final class Standby implements AutoCloseable {
         return attempt("take over", () -> takeOver(folder, check, () -> shutOut(folder)));
     }
 
-    /** Takes over if the folder has no store and the site has one. Throws if its holder is alive. */
+    /**
+     * Takes over if the site has a store, and the folder is empty or a standby. Throws if the process that ships to the
+     * site is still alive.
+     */
     Optional<Shipment> takeOverIfAbandoned(Folder folder, Consumer<Folder> check, Clock clock) {
         return attempt("restore " + folder, () -> {
             Term last = folder.list().contains(FolderStore.STANDBY) || StandbyMark.hasNoRecords(folder)
@@ -226,7 +232,10 @@ public final class Standby implements AutoCloseable {
         }
     }
 
-    /** Without this check, the loss of the newest object would silently yield the state before it. */
+    /**
+     * Fetches the newest state, and checks it against the primary's heartbeat. Without that check, the loss of the
+     * newest object would silently yield the previous state.
+     */
     private Manifest fetchNewest(Folder folder) throws IOException {
         Term last = terms.last();
         Heartbeat beat = last == null ? null : Heartbeat.read(site, last.token());

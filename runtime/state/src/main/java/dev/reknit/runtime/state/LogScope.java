@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * first access. A thread has one instance per nesting depth, and reuses it.
  */
 final class LogScope extends Scope {
-    /** The most references that are worth scanning for each reference that can be dropped. */
+    /** The maximum number of references that are worth scanning in order to drop one redundant reference. */
     private static final int WORTH = 4;
 
     private final UndoLog log;
@@ -289,7 +289,7 @@ final class LogScope extends Scope {
         return outer != null && snapshot.isWithin(outer);
     }
 
-    /** Whether a scope around this one has copied an object. */
+    /** Returns whether an enclosing scope has copied an object. */
     boolean isCopiedAround(Object object) {
         for (int i = 0; i < depth; i++) {
             Set<Object> held = log.scope(i).copied;
@@ -361,7 +361,10 @@ final class LogScope extends Scope {
         }
     }
 
-    /** Comparing may call methods of the application, which must not log. */
+    /**
+     * Runs an action on this scope's touches with the undo log paused, because comparing may call application methods,
+     * whose writes must not be recorded.
+     */
     private void withTouches(Consumer<ScopeTouches> action) {
         ScopeTouches own = touches;
         if (own != null) {
@@ -792,7 +795,7 @@ final class LogScope extends Scope {
         savedAgain += references;
     }
 
-    /** The number of the scope around. */
+    /** Returns the epoch of the enclosing scope. */
     long outerEpoch() {
         return outerEpoch;
     }

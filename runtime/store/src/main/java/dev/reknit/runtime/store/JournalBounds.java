@@ -99,7 +99,7 @@ final class JournalBounds {
                 "the file is missing; it is the journal's " + end + " segment, according to " + names.get(0));
     }
 
-    /** Durably states the segments that a folder has now, and returns the object that maintains the file. */
+    /** Durably records the folder's current range of segments, and returns the object that maintains the file. */
     static JournalBounds reset(Folder folder) throws IOException {
         List<Long> segments = folder instanceof RemoteFolder ? List.of() : Segments.in(folder);
         if (segments.isEmpty()) {
@@ -134,14 +134,19 @@ final class JournalBounds {
         return folder.list().stream().filter(JournalBounds::isName).sorted().toList();
     }
 
-    /** Durably includes a new segment, whose own name is durable and which has no records yet. */
+    /**
+     * Durably extends the range to a new segment. The segment's directory entry must be durable, and it must have no
+     * records yet.
+     */
     void extendTo(long newest) throws IOException {
         if (move(0, newest)) {
             folder.sync();
         }
     }
 
-    /** Excludes the segments before one. The caller syncs the folder before it deletes them. */
+    /**
+     * Removes the segments before {@code oldest} from the range. The caller fsyncs the folder before it deletes them.
+     */
     void shrinkTo(long oldest) throws IOException {
         move(oldest, 0);
     }

@@ -3,7 +3,7 @@ package com.acme.heirs.abroad;
 import com.acme.heirs.Late;
 import java.util.function.IntSupplier;
 
-/** Used before anybody has used its superclass. */
+/** A subclass that is used before its superclass has been loaded. */
 public final class Early extends Late {
     public static String call(IntSupplier script) {
         return new Early().work(script);

@@ -4,7 +4,7 @@ import dev.reknit.Journaled;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Durable by its superclass, with a name of its own. */
+/** Durable through its superclass, but stored under its own name. */
 public class Savings extends Account {
     private final List<String> closed = new ArrayList<>();
     private double interest;

@@ -121,7 +121,7 @@ public final class Values {
         return Arrays.asList(a, b, c, d, e, f, g, h, i).toString();
     }
 
-    /** Spoils its parameters; another attempt has the caller's all the same. */
+    /** Overwrites its parameters; the next attempt still gets the caller's arguments. */
     @Retry(jitter = 0)
     public String spoiled(long by, String text, int... more) {
         String seen = by + text + more.length;

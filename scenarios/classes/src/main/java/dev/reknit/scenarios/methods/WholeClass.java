@@ -3,7 +3,7 @@ package dev.reknit.scenarios.methods;
 import dev.reknit.Retry;
 import dev.reknit.scenarios.Script;
 
-/** An annotation on the class, and methods that it is for or not for. */
+/** Has an annotation on the class, and both methods that it applies to and methods that it does not. */
 @Retry(maxRetries = 2, jitter = 0)
 public class WholeClass {
     private final Script script;

@@ -7,7 +7,7 @@ import dev.reknit.scenarios.Script;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Circuit breakers of each scope, for a caller that waits and for one that takes a stage. */
+/** Circuit breakers of each scope, on blocking and asynchronous methods. */
 public class Broken {
     private final Script script;
 
@@ -55,7 +55,7 @@ public class Broken {
         return script.attempt();
     }
 
-    /** A class of its own has a breaker of its own. */
+    /** A subclass, which gets a separate breaker. */
     public static final class Special extends Broken {
         public Special(Script script) {
             super(script);

@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** One at a time. */
+/** Methods that run under a lock, one call at a time. */
 public final class Exclusive {
     @Locked("reknit.scenarios")
     public <T> T locked(Callable<T> body) throws Exception {

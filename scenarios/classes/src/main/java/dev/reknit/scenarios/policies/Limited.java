@@ -8,11 +8,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Limits on how many calls there are at a time and how many in a while. */
+/** Methods with bulkheads and rate limits. */
 public final class Limited {
     private int calls;
 
-    /** How often any method was let in. */
+    /** Returns the number of admitted calls, over all methods. */
     public int calls() {
         return calls;
     }

@@ -6,7 +6,7 @@ import dev.reknit.scenarios.Script;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Retries, for a caller that waits and for one that takes a stage. */
+/** Retries on blocking and asynchronous methods. */
 public final class Retried {
     private final Script script;
 

@@ -6,7 +6,7 @@ import dev.reknit.TimeoutMode;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 
-/** Attempts that may take only so long. */
+/** Methods with timeouts. */
 public final class Timed {
     @Timeout(50)
     public <T> T limited(Callable<T> body) throws Exception {

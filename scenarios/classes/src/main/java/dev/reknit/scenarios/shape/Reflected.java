@@ -37,13 +37,13 @@ public class Reflected {
         return Map.of();
     }
 
-    /** The one difference that reflection shows: the modifier is with the body. */
+    /** The only difference that reflection shows: {@code synchronized} moves to the method that has the body. */
     @Retry
     synchronized void exclusive() {
         System.identityHashCode(this);
     }
 
-    /** Has no policy about attempts, so the modifier stays. */
+    /** Has no policy that makes attempts, so {@code synchronized} stays on this method. */
     @Checkpointed
     synchronized void exclusiveState() {
         visible++;

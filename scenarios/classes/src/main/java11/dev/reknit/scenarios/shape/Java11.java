@@ -3,7 +3,7 @@ package dev.reknit.scenarios.shape;
 import dev.reknit.Retry;
 import dev.reknit.scenarios.Script;
 
-/** Compiled for Java 11: nest mates, and text put together by a call site. */
+/** Compiled for Java 11, which has nestmates and concatenates strings with invokedynamic. */
 public class Java11 {
     private final Script script;
 

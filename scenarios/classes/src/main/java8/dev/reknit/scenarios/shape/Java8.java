@@ -18,7 +18,7 @@ public class Java8 {
         this.script = script;
     }
 
-    /** An interface of that time. */
+    /** An interface with a default method, compiled for Java 8. */
     public interface Named {
         @Retry(jitter = 0)
         default String name(Script script) {
@@ -61,7 +61,7 @@ public class Java8 {
         return joined.get();
     }
 
-    /** Rounds as Java 17 always does; the modifier goes with the code. */
+    /** Uses strictfp, which is the default from Java 17 on. The modifier moves with the body. */
     @Retry(jitter = 0)
     public strictfp double strict(double factor) {
         return factor * script.attempt();

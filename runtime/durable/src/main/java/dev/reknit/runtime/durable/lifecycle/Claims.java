@@ -167,7 +167,10 @@ public final class Claims {
         return alive;
     }
 
-    /** Reserves all identities; or none, and returns the deletion that has one of them. */
+    /**
+     * Reserves all identities, and returns null. If another deletion has reserved one of them, reserves none, and
+     * returns the future of that deletion.
+     */
     private synchronized @Nullable CompletableFuture<@Nullable Void> reserve(
             Collection<Identity> identities, CompletableFuture<@Nullable Void> free) {
         for (Identity each : identities) {

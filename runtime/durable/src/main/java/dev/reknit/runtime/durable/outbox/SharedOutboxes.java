@@ -7,13 +7,14 @@ import org.jspecify.annotations.Nullable;
 public interface SharedOutboxes {
     /** The right to deliver the next message of an outbox. */
     interface Turn {
-        /** Returns the failed attempts of that message, in all processes. */
+        /** Returns the number of failed attempts to deliver the message, counted over all processes. */
         int failures();
 
         /**
-         * Commits a change of the outbox, unless another attempt was recorded since; returns whether it did.
+         * Records a delivery attempt by committing a change of the outbox. Returns false, and commits nothing, if
+         * another attempt was recorded since this turn began.
          *
-         * @param failures of the next message; 0 if this one leaves the queue
+         * @param failures the failure count of the outbox's next message; 0 if the attempted message leaves the queue
          * @param delayNanos the backoff, or 0
          */
         boolean attempted(int failures, long delayNanos, Runnable change);

@@ -36,7 +36,7 @@ final class ObjectCopy {
     private final ConstructedState constructed;
     private final AtomicLong requests = new AtomicLong();
 
-    /** The number of requests before the latest statement that has found the state current. */
+    /** The value of {@link #requests} before the latest statement that found the state up to date. */
     private final AtomicLong confirmedRequests = new AtomicLong();
 
     private volatile DurableObject durable;
@@ -142,7 +142,10 @@ final class ObjectCopy {
         return StateImage.of(fresh, durable.context().types());
     }
 
-    /** Runs a task on the present {@link DurableObject}, unless a reload has failed, which the next use repeats. */
+    /**
+     * Runs a task on the current {@link DurableObject}, under its lock. Skips the task if the last reload has failed;
+     * the next use of the object retries that reload.
+     */
     void betweenReloads(Runnable task) {
         InstanceLock lock = durable.lock();
         boolean isLocked = lock.await();
@@ -224,7 +227,7 @@ final class ObjectCopy {
         }
     }
 
-    /** The store is closed. Does not wait for a running call. */
+    /** Called when the store is closed. Does not wait for a running call. */
     void close() {
         ended = true;
         durable.close();
