@@ -11,6 +11,7 @@ import dev.reknit.jdbc.Program;
 import dev.reknit.jdbc.Wallet;
 import dev.reknit.jdbc.Wire;
 import dev.reknit.jdbc.WovenClasses;
+import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.shared.JdbcSharedStore;
 import dev.reknit.jdbc.shared.SharedNode;
 import dev.reknit.jdbc.sql.Dialect;
@@ -341,7 +342,10 @@ class PostgresWorkflowTest {
 
     /** Extends the leases too, because their renewal follows the real clock. */
     private static void pass(VirtualTimeSchema schema, Duration time) {
-        schema.sql.update("update reknit_lease set expires = expires + ? where expires > 0", time.toMillis());
+        schema.sql.update(
+                "update reknit_lease set expires = expires + ? where expires > 0 and expires < ?",
+                time.toMillis(),
+                Leases.FENCED);
         schema.advance(time);
         Engines.stores().get("default").claim(Set.of(), 1, false); // A poll reads the clock.
     }
