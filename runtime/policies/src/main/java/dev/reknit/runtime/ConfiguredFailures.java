@@ -29,7 +29,10 @@ final class ConfiguredFailures {
                 .toList();
     }
 
-    /** Returns the entries that have no effect, and the lists that miss a policy's own exception. */
+    /**
+     * Returns the problems in the exception lists of the annotations: entries that have no effect, and lists that omit
+     * an exception that another policy throws.
+     */
     static List<Found> among(List<Annotation> annotations) {
         ConfiguredFailures check = new ConfiguredFailures(annotations);
         for (Annotation each : annotations) {

@@ -45,7 +45,7 @@ public final class GuardedStage extends DependentStage<Object> {
     /**
      * Creates the stage of a call.
      *
-     * @param forsaken runs when an attempt or delay ends after this stage is done; at most once for each
+     * @param onAbandoned runs when an attempt or delay ends after this stage is done; at most once for each
      */
     GuardedStage(CapturedContext carried, Runnable onAbandoned) {
         super(new Object());

@@ -1,10 +1,10 @@
 package com.acme.matrix;
 
-/** Failures, of which each concerns one policy. */
+/** The base class of failures that each trigger one policy. */
 public class Trouble extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** Is gone with the next attempt. */
+    /** A transient failure, which a retry overcomes. */
     public static final class Passing extends Trouble {
         private static final long serialVersionUID = 1;
     }
@@ -14,7 +14,7 @@ public class Trouble extends Exception {
         private static final long serialVersionUID = 1;
     }
 
-    /** Is answered by a fallback. */
+    /** A failure that triggers the fallback. */
     public static final class Hopeless extends Trouble {
         private static final long serialVersionUID = 1;
     }

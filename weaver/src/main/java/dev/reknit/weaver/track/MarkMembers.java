@@ -142,7 +142,10 @@ final class MarkMembers {
         code.visitJumpInsn(Opcodes.IFNE, to);
     }
 
-    /** Jumps unless the next lower bit is set, which is shifted into the sign of an int. */
+    /**
+     * Emits a jump that is taken unless the mark's {@code ASKED_BIT} is set. The test shifts that bit into the sign of
+     * an int.
+     */
     private void skipUnlessAsked(MethodVisitor code, Label to) {
         code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.MARK, "J");
         code.visitIntInsn(Opcodes.BIPUSH, ASKED_BIT - (Integer.SIZE - 1));

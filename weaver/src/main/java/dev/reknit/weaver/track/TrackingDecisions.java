@@ -268,7 +268,10 @@ public final class TrackingDecisions {
         return null;
     }
 
-    /** Returns whether a member was left unwoven, and is independent of its nest. */
+    /**
+     * Returns whether a nest member was left unwoven and is {@linkplain NestIndependence independent} of the other
+     * members, so that they can treat it as outside the nest.
+     */
     private boolean isStranger(Member member, NestMembers kin) {
         return decisions.hasPassed(member.type().name())
                 && !member.type().isWoven()

@@ -55,7 +55,10 @@ record Fingerprint(long value, int classes, int fields) {
         return new Walk(each -> text(new String(values.encode(each), StandardCharsets.ISO_8859_1))).hash(arguments, 0);
     }
 
-    /** Compares with the fingerprint at the start of a payload, unless the classes have changed their fields. */
+    /**
+     * Returns whether this fingerprint equals the one at the start of a payload. Also returns true if the same classes
+     * now have different fields, since the hashes are then not comparable.
+     */
     boolean matches(byte[] payload) {
         ByteBuffer stored = ByteBuffer.wrap(payload);
         return stored.getLong() == value || (stored.getInt() == classes && stored.getInt() != fields);

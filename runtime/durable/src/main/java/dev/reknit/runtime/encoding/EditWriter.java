@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * History} allows it, otherwise whole.
  */
 final class EditWriter {
-    /** A shorter collection takes little more than an edit. */
+    /** The encoded size below which a collection is always written whole, since an edit would hardly be smaller. */
     private static final int MIN_COLLECTION_BYTES = 64;
 
     private static final int MIN_OBJECT_BYTES = 256;
 
-    /** A smaller collection gets its recorder with its first comparison. */
+    /** The size from which a collection gets a recorder at once; a smaller one gets it when it is first compared. */
     private static final int MIN_RECORDED = 32;
 
     private final EditHistories histories;

@@ -58,7 +58,7 @@ public sealed interface ConfigurationEvent extends Event {
      * @param reason the assumed encoding, and the affected settings
      */
     record Doubtful(String file, String reason) implements ConfigurationEvent {
-        /** Publishes the event if there is a reason. */
+        /** Publishes a {@code Doubtful} event, unless {@code reason} is empty. */
         public static void tell(String file, String reason, Consumer<? super ConfigurationEvent> events) {
             if (!reason.isEmpty()) {
                 events.accept(new Doubtful(file, reason));

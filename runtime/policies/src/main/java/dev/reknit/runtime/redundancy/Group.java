@@ -103,7 +103,8 @@ final class Group implements InvocationHandler {
             return slot;
         }
         if (from.strategy() == Strategy.ROUND_ROBIN) {
-            turns.decrementAndGet(); // The call takes its turn again.
+            turns.decrementAndGet(); // Undo the increment, so that the PoolCall that takes over gets the same
+            // round-robin turn.
         }
         return null;
     }
@@ -258,7 +259,7 @@ final class Group implements InvocationHandler {
         return roster;
     }
 
-    /** Reads the source; returns null if that fails, which calls report. */
+    /** Reads the roster from the source. Returns null if that fails; the next call reports the failure. */
     @Nullable
     Roster present() {
         FieldPlan plan = plan();

@@ -64,7 +64,10 @@ public record RedundantNumbers(
         return found;
     }
 
-    /** Returns the limits on attempts that are out of range. */
+    /**
+     * Validates {@code maxAttempts} and the budget settings, and returns a violation for each value that is out of
+     * range.
+     */
     public static List<Violation> limitViolations(long maxAttempts, double budgetRatio, double budgetFloor) {
         List<Violation> found = new ArrayList<>(new BudgetNumbers(budgetRatio, budgetFloor).violations());
         require(maxAttempts >= 0, "maxAttempts", maxAttempts, "0 (all instances) or more", found);

@@ -19,7 +19,7 @@ final class RetryDeadline {
     /**
      * Continues the deadline that the admission has started, if any.
      *
-     * @param mostNanos the time within which retries may begin; 0 for no limit
+     * @param maxNanos the time within which retries may begin; 0 for no limit
      * @param begun the admission's ticket from the watch; 0 or less if there is none
      */
     RetryDeadline(Run run, long maxNanos, long begun) {

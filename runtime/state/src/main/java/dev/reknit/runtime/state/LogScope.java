@@ -361,10 +361,7 @@ final class LogScope extends Scope {
         }
     }
 
-    /**
-     * Runs an action on this scope's touches with the undo log paused, because comparing may call application methods,
-     * whose writes must not be recorded.
-     */
+    /** Pauses the undo log, because comparing may call application methods, whose writes must not be recorded. */
     private void withTouches(Consumer<ScopeTouches> action) {
         ScopeTouches own = touches;
         if (own != null) {

@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Methods that run under a lock, one call at a time. */
+/** Methods with {@code @Locked} or {@code @LeaderOnly}. */
 public final class Exclusive {
     @Locked("reknit.scenarios")
     public <T> T locked(Callable<T> body) throws Exception {

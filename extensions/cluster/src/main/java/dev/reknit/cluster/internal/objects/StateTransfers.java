@@ -33,7 +33,7 @@ public final class StateTransfers {
     private static final String OPERATION = "A state transfer";
     private static final int MAX_OBJECTS = 500;
 
-    /** An answer ends with the object that exceeds this. */
+    /** The size limit of an answer. The object that crosses the limit is the last one in the answer. */
     private static final int MAX_BYTES = 8 << 20;
 
     private final Node node;
@@ -50,7 +50,10 @@ public final class StateTransfers {
         this.monitor = monitor;
     }
 
-    /** {@code compact} folds the calls of a passive object into its state, as far as this member can by itself. */
+    /**
+     * Registers the handlers for state requests. {@code compact} folds the calls of a passive object into its state, as
+     * far as this member can by itself.
+     */
     public void answer(PeerService service, Consumer<ObjectState> compact) {
         service.on(Request.STATES, from -> {
             reads.awaitNewest(OPERATION);
@@ -121,7 +124,10 @@ public final class StateTransfers {
         boolean unused = state.test(object, each -> needs.test(each) && each.adopt(saved));
     }
 
-    /** Returns the states of the first objects, at least one; null for those that the source cannot provide. */
+    /**
+     * Fetches the states of a prefix of {@code objects}, at least one. An element is null if the source cannot provide
+     * that state.
+     */
     private List<@Nullable Saved> fetch(List<ObjectState> objects, Peer source) {
         List<@Nullable Saved> states = new ArrayList<>();
         try {
@@ -159,7 +165,10 @@ public final class StateTransfers {
         }
     }
 
-    /** A large state takes long, so a member that stalls is recognized by its missing reports. */
+    /**
+     * Sends a request, and waits for the answer. A large state takes long to transfer, so a stalled member is detected
+     * by its missing reports.
+     */
     private byte[] ask(Peer source, Request request, Wire.Writer content) {
         if (node.listeners().contains(source)) { // Only voters are asked for reports all the time.
             var unused = Futures.join(connections.ask(source, Request.CLOCK, to -> {}, PING));

@@ -76,7 +76,8 @@ public final class ObjectHistory {
         }
 
         /**
-         * Returns the recipe of its first logged states, which reach one position, and of the commands up to another.
+         * Returns a recipe with only the first {@code states} logged states, which end at {@code reached}, and the
+         * commands up to {@code until}.
          */
         Recipe upTo(int states, long reached, long until) {
             return new Recipe(object, base, logged.subList(0, states), reached, until, isKnown, isCertain, exists);
@@ -119,7 +120,7 @@ public final class ObjectHistory {
         return !firstCalls.isEmpty();
     }
 
-    /** Returns the number under which it was created last, up to a position; 0 if the journal has no creation. */
+    /** Returns the object's number at its last creation up to a position; 0 if the journal has no such creation. */
     public long createdAs(long last) {
         Long birth = births.floor(last);
         return birth == null || birth < beginning(last) ? 0 : birth;
@@ -200,11 +201,11 @@ public final class ObjectHistory {
     }
 
     /**
-     * Finds its state from its entry in a pack.
+     * Returns the recipe for the object's state, starting from its entry in a pack.
      *
-     * @param last the last position that counts
-     * @param counts whether a file is of no later moment
-     * @return null if the entry has later changes, was removed by then, or lacks its file
+     * @param last the last journal position to include
+     * @param counts tests whether a checkpoint file is not later than the requested point in time
+     * @return null if the entry has later changes, the object was removed by then, or the entry's file is missing
      */
     @Nullable
     Recipe fromPack(PackedObject packed, long last, Predicate<Snapshot> counts) {

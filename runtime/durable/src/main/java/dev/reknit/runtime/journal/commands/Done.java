@@ -26,7 +26,7 @@ public final class Done {
     /** The {@link WrittenHash} of the new values. */
     private long written;
 
-    /** Whether that covers all writes. */
+    /** Whether {@link #written} covers all writes. */
     private boolean whole;
 
     /**
@@ -79,10 +79,11 @@ public final class Done {
     }
 
     /**
-     * Returns whether this replay matches the original call, as far as the hashes show. If only one of the two copied
-     * an object, the old values may differ legitimately: for example between classes woven by the build and by the
-     * agent, or for a list that a stream created. Then only different new values with the same old ones count as
-     * divergence.
+     * Returns whether this replay matches the original call, as far as the hashes show.
+     *
+     * <p>If only one of the two executions copied an object, the hashes of their old values may legitimately differ.
+     * That happens between classes woven by the build and by the agent, or for a list that a stream created. In that
+     * case, the replay has diverged only if the old values are equal and the new values differ.
      */
     boolean isAs(Entry first) {
         if (!first.returned()) {
