@@ -127,7 +127,7 @@ public class Office {
                 reorganize(clerk, name, true);
             }
         } catch (Refused expected) {
-            // Its changes are rolled back.
+            // The changes of reorganize() have been rolled back.
         }
         hire(name);
     }

@@ -16,7 +16,7 @@ import net.bytebuddy.jar.asm.Type;
  * was open at its creation, and after a rollback of any of them the object is unreachable.
  */
 final class Barriers extends Operands {
-    /** An array, an index, a log. */
+    /** The additional operand stack slots that a barrier needs: for an array, an index and the undo log. */
     private static final int STACK = 3;
 
     private final TrackedNest nest;

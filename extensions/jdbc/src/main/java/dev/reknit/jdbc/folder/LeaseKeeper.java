@@ -29,9 +29,9 @@ public final class LeaseKeeper {
     private @Nullable ExitHook atEnd;
 
     /**
-     * Creates the keeper of no lease.
+     * Creates a keeper that initially holds no lease.
      *
-     * @param millis how long leases last
+     * @param millis the duration of a lease
      */
     public LeaseKeeper(Leases leases, long millis) {
         this.leases = leases;

@@ -17,7 +17,7 @@ record UnitMark(@Nullable AtomicUnit unit, long keptCalls, boolean isInCall) {
         return unit == null ? OUTSIDE : new UnitMark(unit, unit.keptCalls(), unit.isCalling());
     }
 
-    /** Returns whether a unit includes an atomic call that has ended after this mark. */
+    /** Returns whether an atomic call has completed in the given unit since this mark was taken. */
     boolean isPassedBy(AtomicUnit other) {
         return other.keptCalls() > (other == unit ? keptCalls : 0);
     }

@@ -404,7 +404,10 @@ public final class GraphDecoding {
         return serializer;
     }
 
-    /** Like {@link #object}, for the value of a field. Returns null if the field is to be assigned later. */
+    /**
+     * Like {@link #object}, for the value of a field. Within {@link #loadWithoutEager}, returns null instead of
+     * creating an eager object; the field is then assigned later.
+     */
     @Nullable
     Object referred(long number) {
         return withoutEager == depth && eager.isMadeWith(stored.slot(number)) ? null : object(number);

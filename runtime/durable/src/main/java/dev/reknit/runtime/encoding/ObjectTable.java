@@ -173,7 +173,8 @@ public final class ObjectTable extends Numbers {
 
         @Override
         protected boolean told(Marked collection, @Nullable Object key) {
-            // Only an undo log has the stored object of a removed key.
+            // Only keys that are found by their bytes can be reported here: for others, only an undo log has the stored
+            // key object after a removal.
             return Keys.isFoundByBytes(collection, key) && listener.written(collection, key);
         }
 

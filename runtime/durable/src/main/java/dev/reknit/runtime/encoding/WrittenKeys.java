@@ -43,10 +43,11 @@ final class WrittenKeys {
     }
 
     /**
-     * Looks up some keys; returns false if the collection cannot be written by these.
+     * Looks up the current entries for the given keys. Returns false if the changes of the collection cannot be written
+     * key by key.
      *
-     * @param tokens from {@link Keys#token}
-     * @param allowsStoredKeys whether the readers know {@link EditEntries#STORED_KEYS}
+     * @param tokens the keys, as returned by {@link Keys#token}
+     * @param allowsStoredKeys whether the readers support {@link EditEntries#STORED_KEYS}
      */
     boolean lookUp(Object collection, Collection<?> tokens, boolean allowsStoredKeys) {
         this.collection = collection;

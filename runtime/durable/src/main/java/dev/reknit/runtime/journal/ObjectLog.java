@@ -40,7 +40,10 @@ public final class ObjectLog {
     /** Whether this process has declared the object since its last checkpoint file. */
     private boolean isDeclared;
 
-    /** Whether a reader may start after the last declaration of methods and classes. */
+    /**
+     * Whether the journal has a point after the last declaration of methods and classes from which recovery may start
+     * reading. Such a reader would miss that declaration.
+     */
     private boolean isCut;
 
     /** Why calls are rejected; null if they are accepted. */

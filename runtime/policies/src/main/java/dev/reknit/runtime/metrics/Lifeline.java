@@ -57,7 +57,9 @@ public final class Lifeline {
         }
     }
 
-    /** A snapshot that is valid from the last change until a time. */
+    /**
+     * A snapshot of the counters. It describes the period from {@code changedAt}, the last change, to {@code until}.
+     */
     private record Mark(long until, long failures, long repairs, long repairedNanos, boolean down, long changedAt) {
         Tally at(long time, long since) {
             long downNanos = repairedNanos + (down ? Math.max(0, time - changedAt) : 0);

@@ -95,7 +95,8 @@ final class FolderMemberStore implements MemberStore {
         try {
             Files.move(cell.resolve(before.name + HEAD), cell.resolve(name + HEAD), StandardCopyOption.ATOMIC_MOVE);
         } catch (NoSuchFileException overtaken) {
-            return false; // The next writer deletes the content: NFS can report this for a successful rename.
+            return false; // Leave the new version's file for the next writer to delete: NFS can throw this even if the
+            // rename has succeeded.
         }
         SharedFiles.sync(cell);
         synced.put(number, name);

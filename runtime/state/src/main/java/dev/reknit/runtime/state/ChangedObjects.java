@@ -18,7 +18,7 @@ public interface ChangedObjects {
     /** Reports that the mapping of one key, or the presence of one set element, may have changed. */
     void changed(Object collection, @Nullable Object key);
 
-    /** One element of an array may have changed. */
+    /** Reports that one element of an array may have changed. */
     default void changedElement(Object array, int index) {
         changed(array);
     }
@@ -35,18 +35,18 @@ public interface ChangedObjects {
         all.forEach(this::copied);
     }
 
-    /** Code without barriers has changed a part, as a comparison shows. */
+    /** Reports that a comparison has found a part changed by code without write barriers. */
     default void touched(Object part) {
         changed(part);
     }
 
     /**
-     * Code without barriers has changed an object that is outside the state, or is a part that no checkpoint contains
-     * yet.
+     * Reports that code without write barriers has changed an unknown object: either one outside the state, or a part
+     * that no checkpoint contains yet.
      */
     default void touchedUnknown() {}
 
-    /** An array was copied, since it was written or given to other code. */
+    /** Reports that an array was copied, because it was written or passed to other code. */
     default void copiedArray(Object array, Object before) {
         changed(array);
     }

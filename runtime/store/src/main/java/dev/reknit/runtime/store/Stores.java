@@ -211,7 +211,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * The store of a name, if several processes have its objects at the same time. As {@link #shared}.
+     * Returns the store with a name if it is replicated, and otherwise null. Throws as {@link #shared} does.
      *
      * @hidden Internal; not part of the API.
      */

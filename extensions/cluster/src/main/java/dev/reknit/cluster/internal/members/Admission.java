@@ -134,7 +134,10 @@ public final class Admission {
         }
     }
 
-    /** The leader may be one that this member has not heard of. */
+    /**
+     * Returns the leader's report, or null. If the known members include no leader, also asks the members of a newer
+     * configuration, since this member may not know the leader yet.
+     */
     private @Nullable Report leader(List<Report> all, Report own) {
         Report newest =
                 all.stream().max(Comparator.comparing(Report::peersIndex)).orElse(own);
