@@ -221,6 +221,16 @@ public final class Configuration {
     }
 
     /**
+     * Returns the keys that apply to one store, including those in which a framework accepts another spelling of its
+     * name. Environment variables that Reknit reads itself are not included.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public List<String> keysOfStore(String name, @Nullable ClassLoader loader) {
+        return sources.of(loader).keysOfStore(name);
+    }
+
+    /**
      * Checks that no settings are missing, before something is opened whose defaults would put data in the wrong place.
      *
      * @param subject for the message, such as {@code store default}

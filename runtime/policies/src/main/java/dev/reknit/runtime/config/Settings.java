@@ -95,6 +95,22 @@ record Settings(List<Source> sources) {
         return keys;
     }
 
+    /** As {@link Configuration#keysOfStore}. */
+    List<String> keysOfStore(String name) {
+        List<String> keys = new ArrayList<>();
+        for (Source source : sources) {
+            for (Setting each : source.settings()) {
+                String key = each.key();
+                int end = key.startsWith(Key.STORE) ? key.indexOf('.', Key.STORE.length()) : -1;
+                Setting found = end < 0 ? null : source.find(Key.STORE + name + key.substring(end));
+                if (found != null && found.key().equals(key)) {
+                    keys.add(key);
+                }
+            }
+        }
+        return keys;
+    }
+
     /** As {@link Configuration#storeTypes}. */
     Map<String, String> storeTypes() {
         Pattern form = Pattern.compile("reknit[._]store[._]([^.]+)[._]type");

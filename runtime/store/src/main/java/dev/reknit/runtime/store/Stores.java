@@ -353,7 +353,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     private Configuration configuration(String name, @Nullable ClassLoader loader) {
-        unusedSettings.used(name);
+        unusedSettings.used(name, loader);
         Configuration configured = environment.configuration();
         Function<StoreSettings, @Nullable Path> folders = redirection;
         Path folder =

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the settings for stores that the application does not use. Stores open on first use, so that is certain only
- * when the application ends. The report comes earlier, a minute after the first store has opened; and at once if a store
- * opens without any settings, since its data then goes to a default folder, unencrypted and without backups. Each key is
- * reported once. Thread-safe.
+ * when the application ends. The report comes earlier, a minute after the first store has opened; and at once if a
+ * store opens without any settings, since its data then goes to a default folder, unencrypted and without backups. Each
+ * key is reported once. Thread-safe.
  */
 final class UnusedSettings {
     private static final long DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -23,6 +23,7 @@ final class UnusedSettings {
 
     private final Environment environment;
     private final Set<String> used = new TreeSet<>();
+    private final Set<String> usedKeys = new HashSet<>();
     /** The keys that were configured when a store opened, and are not reported yet. */
     private final Set<String> keys = new TreeSet<>();
 
@@ -34,13 +35,18 @@ final class UnusedSettings {
     }
 
     /** Notes that something has read the settings of a store. */
-    synchronized void used(String name) {
-        used.add(name);
+    void used(String name, @Nullable ClassLoader loader) {
+        List<String> own = environment.configuration().keysOfStore(name, loader);
+        synchronized (this) {
+            used.add(name);
+            usedKeys.addAll(own);
+        }
     }
 
     void opening(String name, @Nullable ClassLoader loader) {
         List<String> configured = environment.configuration().storeKeys(loader);
-        boolean hasSettings = false;
+        boolean hasSettings =
+                !environment.configuration().keysOfStore(name, loader).isEmpty();
         for (String each : configured) {
             hasSettings |= isOf(each, name);
         }
@@ -73,6 +79,7 @@ final class UnusedSettings {
 
     private void dropKnown() {
         keys.removeAll(reported);
+        keys.removeAll(usedKeys);
         for (String name : used) {
             keys.removeIf(each -> isOf(each, name));
         }
