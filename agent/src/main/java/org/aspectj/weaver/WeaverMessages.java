@@ -3,9 +3,9 @@ package org.aspectj.weaver;
 import java.util.Arrays;
 
 /**
- * Stands in the agent's jar in the place of AspectJ's class of this name, which asks for a resource bundle when it is
- * initialized: there is none for classes on the bootstrap path, where the agent's are. What AspectJ would say is not shown to
- * anybody here, so its keys will do.
+ * Replaces AspectJ's class of this name in the agent's jar. The original loads a resource bundle when it is
+ * initialized, which fails on the bootstrap class path, where the agent's classes are. AspectJ's messages are never
+ * shown, so their keys suffice.
  */
 public final class WeaverMessages {
     private WeaverMessages() {}

@@ -42,7 +42,7 @@ public final class TimeoutSites {
         }
     }
 
-    /** On another thread, since it cannot end a call on the same. */
+    /** Runs the call on another thread, since Resilience4j cannot time out a call on the caller's thread. */
     public static final class Resilience4j extends Site {
         private static final TimeLimiter LIMITER = TimeLimiter.of(Duration.ofSeconds(1));
         private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool(task -> {

@@ -35,7 +35,7 @@ public interface Invoker {
                 }
             };
         }
-        // A module that is not open to this one: the lookup that the woven class gave has its rights.
+        // The method's module is not open to this one, so use the woven class's own lookup, which has access.
         MethodHandle handle = lookup.unreflect(method).asFixedArity();
         MethodHandle spread = (Modifier.isStatic(method.getModifiers())
                         ? MethodHandles.dropArguments(handle, 0, Object.class)

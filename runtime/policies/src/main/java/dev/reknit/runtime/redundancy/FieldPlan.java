@@ -363,7 +363,10 @@ final class FieldPlan {
         return accept == null && weight == null && outliers == null && slowStartNanos == 0;
     }
 
-    /** Returns the marks of direct calls of any method; null if the pool has no methods. */
+    /**
+     * Returns the {@link FirstAttempts} that direct calls of all the pool's methods share; null if the pool has no
+     * methods.
+     */
     @Nullable
     FirstAttempts firstAttempts() {
         return firstAttempts;

@@ -527,7 +527,7 @@ public final class UnsavedState implements ObjectTable.Listener {
         baseline().fileWritten(position);
     }
 
-    /** Builds on the file that was written since this was last called, if any. */
+    /** If a checkpoint file was written since the last call, makes it the baseline for further changes. */
     public void adoptWrittenFile() {
         if (baseline().hasWrittenFile()) {
             pending.fileAdopted();

@@ -94,7 +94,10 @@ final class UnlockedParts {
         return state.has(part);
     }
 
-    /** Waits for the store's background work, such as a checkpoint, but never for a call. */
+    /**
+     * Returns whether an object's state has a part, if its lock can be borrowed; otherwise false. Waits for the store's
+     * background work, such as a checkpoint, but never for a call.
+     */
     private static boolean isInIdle(UnsavedState state, Object part, AtomicUnit unit) {
         InstanceLock lock = state.object().lock();
         if (!unit.borrow(lock, IoThread.class::isInstance, state.object())) {

@@ -60,7 +60,7 @@ public final class StoreIndex {
         this.finder = new PackFinder(store);
     }
 
-    /** Builds the index, and shows each checkpoint file and each log record to others. */
+    /** Builds the index, and also passes each checkpoint file and each log record to the given consumers. */
     public StoreIndex build(Consumer<StoredCheckpoint> checkpoints, RecordReader records) {
         store.snapshots().forEach(each -> readHead(each, checkpoints));
         Packs packs = finder.open();

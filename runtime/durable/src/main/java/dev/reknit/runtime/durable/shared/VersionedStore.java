@@ -105,7 +105,10 @@ public interface VersionedStore extends SharedStore {
         @Nullable
         OuterTransaction outer();
 
-        /** Announces a write to the {@link #outer} transaction, so that it decides the unit. */
+        /**
+         * Announces that the {@link #outer} transaction is about to write, so that its commit determines the outcome of
+         * the atomic unit.
+         */
         void willWrite();
 
         /**
