@@ -127,22 +127,33 @@ final class ClassScan {
                 foundOwner = foundOwner || hasOwner(place, covered);
             }
         }
-        Survey survey = foundOwner && !places.isEmpty() ? loader.weaver().survey(loader.index()) : null;
-        if (survey != null) {
-            for (int i = 0; i < places.size(); i++) {
-                for (String name : names.get(i)) {
-                    byte[] classFile = places.get(i).read(name);
-                    if (classFile != null) { // A compiler may have removed it.
-                        survey.add(classFile);
-                    }
-                }
-            }
-            survey.finish();
+        if (foundOwner && !places.isEmpty()) {
+            survey(places, names);
         }
         for (Place each : places) {
             each.close();
         }
         scanned.addAll(locations);
+    }
+
+    /** A failure must not escape: the class that is loading would stay unwoven, and the next would repeat the scan. */
+    private void survey(List<Place> places, List<List<String>> names) {
+        try {
+            Survey survey = loader.weaver().survey(loader.index());
+            if (survey != null) {
+                for (int i = 0; i < places.size(); i++) {
+                    for (String name : names.get(i)) {
+                        byte[] classFile = places.get(i).read(name);
+                        if (classFile != null) { // A compiler may have removed it.
+                            survey.add(classFile);
+                        }
+                    }
+                }
+                survey.finish();
+            }
+        } catch (RuntimeException | LinkageError | StackOverflowError unreadable) {
+            // The other classes are woven in the order in which they load, and a state class that is early is reported.
+        }
     }
 
     private static boolean hasOwner(Place place, List<String> names) {

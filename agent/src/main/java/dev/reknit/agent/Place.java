@@ -1,5 +1,6 @@
 package dev.reknit.agent;
 
+import dev.reknit.weaver.model.ConstantPool;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,7 +8,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Enumeration;
@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Place {
     private static final String SUFFIX = ".class";
+    private static final int MAX_MISSES = 1_000;
     private static final Place NOWHERE = new Place(null, null);
 
     private final @Nullable Path folder;
@@ -64,7 +65,7 @@ final class Place {
     List<String> classes(String inJar) {
         List<String> names = new ArrayList<>();
         if (folder != null) {
-            addClasses(folder.toFile(), "", names);
+            addClasses(folder.toFile(), "", names, MAX_MISSES);
         } else if (jar != null) {
             for (Enumeration<JarEntry> all = jar.entries(); all.hasMoreElements(); ) {
                 String path = all.nextElement().getName();
@@ -76,19 +77,55 @@ final class Place {
         return names;
     }
 
-    /** Skips what cannot be a package, such as {@code .git}, and symbolic links, which may form a loop. */
-    private static void addClasses(File folder, String prefix, List<String> names) {
-        String[] files = folder.list();
+    /**
+     * Adds the classes of a package and below it. A class folder may be the home or root directory, so the search
+     * skips names such as {@code .git} and class files of other packages, and leaves a top-level directory after
+     * {@link #MAX_MISSES} entries in a row that are no package. That also ends a loop of symbolic links.
+     *
+     * @return the number of misses that are still allowed
+     */
+    private int addClasses(File directory, String prefix, List<String> names, int allowedMisses) {
+        List<String> classes = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        String[] files = directory.list();
         for (String each : files == null ? new String[0] : files) {
-            File file = new File(folder, each);
             if (each.endsWith(SUFFIX)) {
-                names.add(prefix.concat(each.substring(0, each.length() - SUFFIX.length())));
-            } else if (each.indexOf('.') < 0
-                    && each.indexOf('-') < 0
-                    && Files.isDirectory(file.toPath(), LinkOption.NOFOLLOW_LINKS)) {
-                addClasses(file, prefix.concat(each).concat("/"), names);
+                classes.add(prefix.concat(each.substring(0, each.length() - SUFFIX.length())));
+            } else if (each.indexOf('.') < 0 && each.indexOf('-') < 0) {
+                others.add(each);
             }
         }
+        int left = allowedMisses - 1;
+        if (prefix.isEmpty() || anyHasItsName(classes)) {
+            names.addAll(classes);
+            left = MAX_MISSES;
+        } else if (!classes.isEmpty()) {
+            return left - classes.size();
+        }
+        for (String each : others) {
+            // A directory without packages must not hide the packages beside it, if its parent is the root or has
+            // classes.
+            if (prefix.isEmpty() || !classes.isEmpty()) {
+                int unused = addClasses(
+                        new File(directory, each), prefix.concat(each).concat("/"), names, MAX_MISSES);
+            } else if (left > 0) {
+                left = addClasses(new File(directory, each), prefix.concat(each).concat("/"), names, left);
+            }
+        }
+        return left;
+    }
+
+    /** Returns whether any of some class files declares the name that its path implies. */
+    private boolean anyHasItsName(List<String> names) {
+        for (String each : names) {
+            byte[] classFile = read(each);
+            ConstantPool pool =
+                    classFile == null ? null : ConstantPool.of(classFile).orElse(null);
+            if (pool != null && each.equals(pool.name())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     void close() {

@@ -8,6 +8,8 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class PlaceTest {
@@ -38,6 +40,29 @@ class PlaceTest {
         assertThat(place.read(NAME)).isEqualTo(expected());
         assertThat(place.read("com/acme/Other")).isNull();
         assertThat(place.read("com")).isNull();
+    }
+
+    @Test
+    void classesOfAFolder_omitCopiesInOtherDirectories() throws Exception {
+        for (String each : new String[] {"", "backup/", "target/classes/"}) {
+            Files.createDirectories(folder.resolve(each + "com/acme"));
+            Files.write(folder.resolve(each + NAME + ".class"), expected());
+        }
+        assertThat(Place.at(folder.toFile()).classes("")).containsExactly(NAME);
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void classesOfAFolder_areFoundThroughLinks_besideAnEndlessTree() throws Exception {
+        Path real = Files.createDirectories(folder.resolve("real/com/acme"));
+        Files.write(real.resolve("Flaky.class"), expected());
+        Path root = Files.createDirectories(folder.resolve("root"));
+        Files.createSymbolicLink(root.resolve("com"), real.getParent());
+        Path data = Files.createDirectories(root.resolve("data"));
+        Files.createSymbolicLink(data.resolve("left"), data);
+        Files.createSymbolicLink(data.resolve("right"), data);
+
+        assertThat(Place.at(root.toFile()).classes("")).containsExactly(NAME);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.reknit.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.acme.Client;
 import com.acme.Flaky;
@@ -9,6 +10,7 @@ import dev.reknit.agent.log.ApplicationLog;
 import dev.reknit.agent.log.LogMode;
 import dev.reknit.weaver.LoaderRewriter;
 import dev.reknit.weaver.LoaderRewriter.Home;
+import dev.reknit.weaver.model.RawClassFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -75,6 +77,18 @@ class WeavingTransformerTest {
     @MethodSource("errors")
     void errorWhileLooking_classStaysAsItWas(Supplier<Error> errors, Class<?> type) throws IOException {
         assertThat(transform(new Broken(errors), type)).isNull();
+    }
+
+    @Test
+    void failedScan_doesNotFailTheClassThatStartedIt() {
+        ClassLoader loader = new Broken(StackOverflowError::new);
+        ClassScan scan = known.of(loader).scan();
+        RawClassFile raw = new RawClassFile(new byte[0]);
+        Options options = Options.parse(null, new Properties());
+
+        assertThatNoException()
+                .isThrownBy(
+                        () -> scan.before("com/acme/Flaky", raw, loader, Shelf.class.getProtectionDomain(), options));
     }
 
     @ParameterizedTest

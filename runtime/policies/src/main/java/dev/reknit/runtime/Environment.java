@@ -28,8 +28,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -53,6 +55,8 @@ public final class Environment {
 
     /** The environment of threads without a binding; null for the system environment. */
     private static final AtomicReference<@Nullable Environment> STAND_IN = new AtomicReference<>();
+
+    private static final long LOG_START_SECONDS = 30;
 
     private final Clock clock;
     private final Scheduler scheduler;
@@ -80,6 +84,9 @@ public final class Environment {
 
     /** Whether the log and the flight recorder have yet to be added to the listeners. */
     private volatile boolean lacksDefaultListeners;
+
+    /** Held while SLF4J starts. */
+    private final ReentrantLock logStart = new ReentrantLock();
 
     /** Whether stderr was removed as a listener, perhaps before it was added. Guarded by this. */
     private boolean withoutErrorStream;
@@ -583,7 +590,7 @@ public final class Environment {
 
     /** Takes the lock only after SLF4J is initialized, which may run the application's code. */
     private void addDefaultListeners() {
-        Listener log = applicationLog();
+        Listener log = startLog();
         synchronized (this) {
             if (lacksDefaultListeners) {
                 List<Listener> all = new ArrayList<>();
@@ -594,6 +601,30 @@ public final class Environment {
                 all.addAll(listeners);
                 listeners = List.copyOf(all);
                 lacksDefaultListeners = false;
+            }
+        }
+    }
+
+    /**
+     * Starts SLF4J, or waits while another thread does, because SLF4J may drop what is logged meanwhile. The wait is
+     * bounded, because the other thread may need a lock that this one holds.
+     */
+    private @Nullable Listener startLog() {
+        boolean interrupted = Thread.interrupted();
+        boolean locked = false;
+        try {
+            locked = logStart.tryLock(LOG_START_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException meanwhile) {
+            interrupted = true;
+        }
+        try {
+            return applicationLog();
+        } finally {
+            if (locked) {
+                logStart.unlock();
+            }
+            if (interrupted) {
+                Thread.currentThread().interrupt();
             }
         }
     }

@@ -62,6 +62,24 @@ class LateUseTest {
         }
     }
 
+    /** A provider of SLF4J during whose start another thread has an event. */
+    public static final class SlowLog extends LogbackServiceProvider {
+        @Override
+        public void initialize() {
+            Thread other = new Thread(() -> Environment.system().publish(new ConfigurationEvent.Unmatched(null, "x")));
+            other.start();
+            try {
+                while (other.isAlive() && other.getState() != Thread.State.TIMED_WAITING) {
+                    other.join(10);
+                }
+            } catch (InterruptedException unexpected) {
+                throw new AssertionError(unexpected);
+            }
+            System.out.println("other thread waits: " + other.isAlive());
+            super.initialize();
+        }
+    }
+
     public static void main(String[] arguments) throws Exception {
         CountDownLatch changed = new CountDownLatch(1);
         Reknit.addListener(event -> {
@@ -159,6 +177,15 @@ class LateUseTest {
 
         assertThat(NewJvm.run(directory, Map.of(), options, LateUseTest.class, "none"))
                 .contains("LISTENER_FAILED", "GAVE_UP", "attempts: 2, 2");
+    }
+
+    /** With Log4j 2, SLF4J drops the lines that are logged while it starts. */
+    @Test
+    void eventWhileAnotherThreadStartsTheLog_waitsForIt() throws Exception {
+        List<String> options = List.of("-Dslf4j.provider=" + SlowLog.class.getName());
+
+        assertThat(NewJvm.run(directory, Map.of(), options, LateUseTest.class, "none"))
+                .contains("other thread waits: true", "attempts: 2, 2");
     }
 
     @Test
