@@ -92,7 +92,8 @@ class BoundedGrowthTest {
         }
         for (String each : TestCluster.NAMES) {
             Waiting.until(() -> log(each) < 52 * MB);
-            assertThat(largestSnapshot(each)).isLessThan(2 * MB);
+            // A snapshot that is written during a call also has the latest calls, of 1 MB each.
+            assertThat(largestSnapshot(each)).isLessThan(5 * MB);
         }
     }
 
