@@ -16,7 +16,7 @@ public interface Admission {
     /** The ticket of a call that needs no action on success: {@link #leave} is not called. */
     long QUIET = 0;
 
-    /** The ticket of a call that has left. */
+    /** The ticket of a call that has already left this policy. */
     long LEFT = Long.MIN_VALUE + 1;
 
     /** Admits every call and observes none. */

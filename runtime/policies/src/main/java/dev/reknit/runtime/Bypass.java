@@ -40,7 +40,7 @@ final class Bypass {
         return MARK.get() == this;
     }
 
-    /** Returns whether a call on an object is not for the woven policies. */
+    /** Returns whether a call on an object must bypass the woven policies. */
     boolean takes(@Nullable Object self) {
         return isMarked() || lackingTransaction(self) != null;
     }

@@ -5,12 +5,13 @@ import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all attempts of one guarded call share. A call that was sent to another machine continues after its attempt has
- * ended; the next attempt finds here that it is the same call, which must not be applied twice. A new call finds nothing.
+ * The state that all attempts of one guarded call share. A call that was sent to another machine continues after its
+ * attempt has ended. The next attempt learns from this state that it continues the same call, which must not be applied
+ * twice. A new call starts with no state.
  *
- * <p>The first attempt precedes the {@link Run}, so it leaves its content with the thread. No code runs after a call
- * that needs no {@code Run}, and that remainder stays until the thread's next call. It therefore refers to the object and
- * the failure weakly, and the content must refer to neither.
+ * <p>The first attempt runs before the {@link Run} exists, so it leaves its content in a thread local. If the call
+ * needs no {@code Run}, no code runs afterwards to clean up, and the thread-local entry stays until the thread's next
+ * call. The entry therefore refers to the object and the failure weakly, and the content must refer to neither.
  *
  * @hidden Internal; not part of the API.
  */
@@ -22,7 +23,11 @@ public final class CallMemory {
     private final Method method;
     private volatile @Nullable Object content;
 
-    /** @param thrown null if the attempt returned */
+    /**
+     * The content that an attempt has left in the thread local.
+     *
+     * @param thrown the attempt's failure; null if the attempt returned
+     */
     private record Remainder(
             WeakReference<@Nullable Object> self,
             Method method,
@@ -40,7 +45,7 @@ public final class CallMemory {
         this.method = method;
     }
 
-    /** Returns the memory of the call that this thread is attempting. Each attempt asks once. */
+    /** Returns the memory of the call that this thread is attempting. Each attempt calls this method once. */
     public static CallMemory of(Object self, Method method) {
         Run run = ATTEMPTING.get();
         return run != null && run.self() == self && run.method().method().equals(method)
@@ -82,8 +87,8 @@ public final class CallMemory {
     }
 
     /**
-     * Takes over the content that the first attempt has left with this thread. If a policy has rejected that attempt, any
-     * remainder belongs to an earlier call.
+     * Takes over the content that the first attempt has left with this thread. If a policy has rejected that attempt,
+     * any remainder belongs to an earlier call.
      *
      * @param failure of the attempt; null if it returned
      */
@@ -97,7 +102,7 @@ public final class CallMemory {
         }
     }
 
-    /** This thread makes attempts of a run from now on; null for none. Gives the run before. */
+    /** Sets the run whose attempts this thread makes from now on, or null for none. Returns the previous run. */
     static @Nullable Run attempting(@Nullable Run run) {
         Run before = ATTEMPTING.get();
         if (run == null && before != null) {

@@ -16,13 +16,15 @@ final class CallNumbers {
 
     private CallNumbers() {}
 
-    /** A numbered call of which this thread is making another attempt. */
+    /** A numbered call for which this thread is making another attempt. */
     private record Running(Run run, @Nullable Running outer) {}
 
     /** A first attempt that published an event before its run existed. The run will begin with this failure. */
     private record Rejected(WeakReference<Throwable> failure, long number) {}
 
-    /** Returns a number for a run: that of its earlier events if there are any, and otherwise a new one. */
+    /**
+     * Returns the call number for a run: the number of its earlier events if there are any, and otherwise a new number.
+     */
     static long ofRun(@Nullable Throwable failure) {
         Rejected before = REJECTED.get();
         if (before == null) {

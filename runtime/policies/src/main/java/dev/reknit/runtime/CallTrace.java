@@ -19,7 +19,9 @@ final class CallTrace {
     private @Nullable Span call;
     private int attempts;
 
-    /** The latest attempt, while it has no span: a policy may still reject what it returned. */
+    /**
+     * The latest attempt, as long as it has no span. Its span is deferred because a policy may still reject its result.
+     */
     private @Nullable Ended pending;
 
     /** A tracing adapter, and the calls for which it wants spans. */

@@ -37,15 +37,15 @@ public final class CapturedContext {
         return new CapturedContext(environment, Contexts.capture(owner));
     }
 
-    /** The environment. */
+    /** Returns the captured environment. */
     Environment environment() {
         return environment;
     }
 
-    /** A task that gives a result. */
+    /** A task that returns a result. */
     @FunctionalInterface
     public interface Task {
-        /** Runs it. */
+        /** Runs the task. */
         @Nullable
         Object run() throws Throwable;
     }

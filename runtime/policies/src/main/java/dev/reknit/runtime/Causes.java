@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Examines the causes of a failure, and the failures of a pool's members. */
 final class Causes {
-    /** Causes may form a cycle. */
+    /** Limits the length of a cause chain, since causes may form a cycle. */
     private static final int MAX_DEPTH = 20;
 
     private static final Set<String> SQL_STATES_IN_DOUBT = Set.of("08003", "08006", "08007", "08S02", "25S03", "40003");
@@ -40,7 +40,10 @@ final class Causes {
         return chain;
     }
 
-    /** Tests the superclass first, so that an application's own exception loads none of the policies' exceptions. */
+    /**
+     * Returns whether a failure reports an exhausted pool. The superclass is tested first, so that checking an
+     * application's own exception loads none of the policies' exception classes.
+     */
     static boolean isExhaustedPool(Throwable failure) {
         return failure instanceof FaultToleranceException && failure instanceof AllInstancesFailedException;
     }
@@ -98,7 +101,10 @@ final class Causes {
         return failure instanceof OutcomeUnknownException || SQL_STATES_IN_DOUBT.contains(sqlState(failure));
     }
 
-    /** Uses reflection, because the runtime does not require the module {@code java.sql}. */
+    /**
+     * Returns the SQL state of a failure. Uses reflection, because the runtime does not require the module
+     * {@code java.sql}.
+     */
     private static String sqlState(Throwable failure) {
         for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
             if (type.getName().equals("java.sql.SQLException")) {

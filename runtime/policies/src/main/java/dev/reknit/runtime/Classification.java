@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Classification {
-    /** For a method without settings. */
+    /** The classification for a method without settings. */
     public static final Classification DEFAULT = new Classification();
 
     /** A holder class, so that successful calls do not load {@link Verdict}. */
@@ -64,7 +64,7 @@ public final class Classification {
     private final Duration maxDelay;
     private final @Nullable Site site;
 
-    /** Null unless it is declared. */
+    /** The declared idempotency; null if it is not declared. */
     private final @Nullable Boolean idempotent;
 
     private final boolean readsHttp;
@@ -208,7 +208,9 @@ public final class Classification {
         return maxDelay;
     }
 
-    /** Returns whether a classifier asks for a longer delay than {@link #maxRetryAfter}; in a pool, for every member. */
+    /**
+     * Returns whether a classifier asks for a longer delay than {@link #maxRetryAfter}; in a pool, for every member.
+     */
     public boolean asksForTooLong(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
         if (failure == null) {
             return verdict(self, result, null).delay().compareTo(maxDelay) > 0;
@@ -293,7 +295,10 @@ public final class Classification {
         return recognize(self, failure, true);
     }
 
-    /** A retry must be safe for every member that was called, and can start once the first of them is ready. */
+    /**
+     * Combines the verdicts for two members of a pool. A retry must be safe for every member that was called, and can
+     * start once the first of them is ready.
+     */
     private static Verdict combine(Verdict one, Verdict other) {
         return new Verdict(
                 one.failure() || other.failure(),
@@ -397,7 +402,10 @@ public final class Classification {
         return shown;
     }
 
-    /** Returns the cause chains of the failed connections in a failure for which no classifier or declaration vouches. */
+    /**
+     * Returns the cause chains of the connection failures within a failure that no classifier or declaration confirms
+     * as having occurred before the request was sent.
+     */
     List<List<Throwable>> unconfirmedConnections(@Nullable Object self, Throwable failure) {
         List<List<Throwable>> found = new ArrayList<>();
         List<Throwable> chain = Causes.of(failure);
@@ -477,7 +485,10 @@ public final class Classification {
         return false;
     }
 
-    /** Returns whether a policy's lists select a failure. An exhausted pool stands for the failures of its members. */
+    /**
+     * Returns whether a policy's exception lists select a failure. For an exhausted pool, the failures of its members
+     * are matched.
+     */
     public boolean matches(FailureMatcher lists, Throwable failure) {
         if (!causes && !Causes.isExhaustedPool(failure)) {
             return lists.matches(failure);
@@ -512,7 +523,10 @@ public final class Classification {
         return closesDiscarded;
     }
 
-    /** Returns the {@linkplain Classifier#resource resource} of a result, or the connection of an HTTP response; null for none. */
+    /**
+     * Returns the {@linkplain Classifier#resource resource} of a result, or the connection of an HTTP response; null
+     * for none.
+     */
     @Nullable
     AutoCloseable resource(Object result) {
         AutoCloseable found = null;

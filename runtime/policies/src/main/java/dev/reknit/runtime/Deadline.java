@@ -68,7 +68,7 @@ public final class Deadline {
         return new Deadline(environment, now + Math.min(remainingNanos(environment), Watch.LONGEST));
     }
 
-    /** A deadline some time from now, in nanoseconds; {@link Watch#NEVER} for none. */
+    /** Returns the deadline that is the given number of nanoseconds from now; {@link Watch#NEVER} means no deadline. */
     public static Deadline in(Environment environment, long nanos) {
         return nanos == Watch.NEVER
                 ? NONE
@@ -84,13 +84,13 @@ public final class Deadline {
         return new Deadline(environment, environment.watch().endNanos(ticket));
     }
 
-    /** The earlier of two. */
+    /** Returns the earlier of this deadline and the given deadline. */
     Deadline or(Deadline other) {
         return other.leftNanos() < leftNanos() ? other : this;
     }
 
     /**
-     * The time left, in nanoseconds, 0 or more; {@link Watch#NEVER} if this is no deadline.
+     * Returns the time left in nanoseconds, 0 or more; {@link Watch#NEVER} if this deadline is unlimited.
      *
      * @hidden Internal; not part of the API.
      */
@@ -100,7 +100,10 @@ public final class Deadline {
                 : Math.max(0, atNanos - environment.clock().nanoTime());
     }
 
-    /** Adds this deadline to the current thread until the result is closed, on the same thread. */
+    /**
+     * Binds this deadline to the current thread until the returned binding is closed. The binding must be closed on the
+     * same thread.
+     */
     public Environment.Binding bind() {
         Deadline before = BOUND.get();
         if (environment == null || (before != null && before.leftNanos() <= leftNanos())) {

@@ -16,18 +16,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the annotations that apply to a method. For a woven class, the weaver has recorded them ({@link Guards}); for
- * one woven by a release without that record, they are those on the method and its class. For any other class, the
- * search follows the weaver's order:
+ * Finds the annotations that apply to a method. For a woven class, the weaver has recorded them in {@link Guards}. For
+ * a class woven by a release without that record, the annotations on the method and its class apply. For any other
+ * class, the search follows the weaver's order:
  *
  * <ol>
  *   <li>the method;
- *   <li>unless it is private or static, its class and then each superclass, where an abstract method that it implements
- *       comes before the class;
- *   <li>the interfaces of all these, nearest first, where the implemented method comes before the interface.
+ *   <li>unless the method is private or static, its class and then each superclass, where an abstract method that it
+ *       implements comes before the class;
+ *   <li>the interfaces of all these classes, nearest first, where the implemented method comes before the interface.
  * </ol>
  *
- * <p>In each place, an annotation may be {@linkplain MetaAnnotations carried} by another. Thread-safe.
+ * <p>In each place, an annotation may be {@linkplain MetaAnnotations carried} by another annotation. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -41,7 +41,7 @@ public final class Declared {
 
     private final Method method;
 
-    /** The type where the search begins: the method's own, or an interface that inherits it. */
+    /** The type where the search begins: the method's declaring type, or an interface that inherits the method. */
     private final Class<?> owner;
 
     /** The method that holds the original body; null if the method is not woven. */
@@ -50,7 +50,7 @@ public final class Declared {
     private final @Nullable Guards guards;
 
     // The methods and types from which the method may inherit an annotation, nearest first, and the names of Reknit's
-    // annotations in all of them. Each is computed on first use; a race only repeats that.
+    // annotations in all of them. Each field is computed on first use; a race only repeats the computation.
     private volatile @Nullable List<AnnotatedElement> classPlaces;
     private volatile @Nullable List<AnnotatedElement> interfacePlaces;
     private volatile @Nullable Set<String> mentioned;
@@ -83,7 +83,7 @@ public final class Declared {
         }
     }
 
-    /** Whether Reknit's weaver has put policies around the method. */
+    /** Returns whether Reknit's weaver has put policies around the method. */
     public boolean isWoven() {
         return code != null;
     }
@@ -143,7 +143,7 @@ public final class Declared {
     /** Returns the annotation of a type that applies to the method; null if there is none. */
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
         if (addsNoPolicy(type)) {
-            // A class also passes it to private and static methods.
+            // Private and static methods also inherit such an annotation from their class.
             A found = code != null && code.isAnnotationPresent(type) ? code.getAnnotation(type) : sought(type);
             return found != null ? found : MetaAnnotations.by(owner, type);
         }
@@ -185,7 +185,10 @@ public final class Declared {
         return names;
     }
 
-    /** Returns the written attributes of an annotation that a class, method or field bears or carries. */
+    /**
+     * Returns the explicitly written attributes of an annotation that is on a class, method or field, either directly
+     * or as a meta-annotation.
+     */
     public static Set<String> explicit(@Nullable AnnotatedElement element, Class<? extends Annotation> type) {
         Annotation annotation = element == null ? null : MetaAnnotations.by(element, type);
         if (element == null || annotation == null) {
@@ -203,7 +206,10 @@ public final class Declared {
                 : null;
     }
 
-    /** The weaver records a state policy only if another annotation carries it. */
+    /**
+     * Returns whether an annotation is a state policy. The weaver records a state policy only if another annotation
+     * carries it.
+     */
     private static boolean isAboutState(Class<?> type) {
         return STATE_POLICIES.contains(ownName(type));
     }

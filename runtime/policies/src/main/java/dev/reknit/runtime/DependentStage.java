@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stage of a guarded call, or one derived from it by {@code thenApply} and the like. It carries a token that
- * identifies the call without retaining it.
+ * The stage of a guarded call, or a stage derived from it by {@code thenApply} and the like. It carries a token that
+ * identifies the call without retaining the call.
  */
 class DependentStage<T> extends CompletableFuture<T> {
     private final Object origin;

@@ -16,19 +16,19 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
     private final CapturedContext carried;
     private final CapturedContext.Task body;
 
-    /** The thread that is running it; null before and after. */
+    /** The thread that is running this attempt; null before it starts and after it ends. */
     private @Nullable Thread thread;
 
-    /** Whether it was abandoned. */
+    /** Whether this attempt was abandoned. */
     private boolean stopped;
 
-    /** Set by whoever comes first: the thread that runs it, or {@link #withdraw}. */
+    /** Set by the thread that runs this attempt or by {@link #withdraw}, whichever comes first. */
     private boolean claimed;
 
-    /** Whether the environment counts it as an attempt that has not ended. */
+    /** Whether the environment counts this attempt as unfinished. */
     private boolean counted;
 
-    /** Creates an attempt; it has not begun. */
+    /** Creates an attempt without starting it. */
     public DetachedAttempt(CapturedContext carried, CapturedContext.Task body) {
         this.environment = carried.environment();
         this.carried = carried;
@@ -61,7 +61,8 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
             });
             handedOver.set(true);
         } catch (RuntimeException | Error rejected) {
-            // An executor may throw after it has accepted the task, whose outcome then counts.
+            // An executor may throw after it has accepted the task. If the task has begun, its outcome counts instead
+            // of the exception.
             if (withdraw()) {
                 throw rejected;
             }
@@ -71,7 +72,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
     /**
      * Fails the attempt unless a thread has begun to run it.
      *
-     * @return whether it has failed it, so that it will never run
+     * @return whether this call failed the attempt, so that it will never run
      */
     public boolean withdraw() {
         if (!claim()) {
@@ -107,7 +108,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
     }
 
     /**
-     * Runs it on the current thread, which must belong to a scheduler.
+     * Runs the attempt on the current thread, which must belong to a scheduler.
      *
      * @hidden Internal; not part of the API.
      */
@@ -149,7 +150,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
             thread = null;
             boolean ignored = Thread.interrupted();
         }
-        uncount(); // Before completion, so that a waiter never sees it counted.
+        uncount(); // Done before completion, so that a waiting thread never sees a finished attempt still counted.
         if (failure == null) {
             complete(value);
         } else {

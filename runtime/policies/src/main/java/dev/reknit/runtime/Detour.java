@@ -10,7 +10,10 @@ import dev.reknit.runtime.metrics.Sampling;
  * @hidden Internal; not part of the API.
  */
 public final class Detour extends RuntimeException {
-    /** For a call that an admission cannot decide on. It has no stack trace, so that throwing it costs a jump. */
+    /**
+     * The detour for a call that an admission cannot decide on. It has no stack trace, so throwing it costs only a
+     * jump.
+     */
     public static final Detour TAKEN = new Detour(0);
 
     private static final long serialVersionUID = 1;

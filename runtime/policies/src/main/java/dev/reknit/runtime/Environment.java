@@ -62,7 +62,7 @@ public final class Environment {
     private final Scheduler scheduler;
     private final @Nullable RandomGenerator random;
 
-    /** Null to report them on stderr. */
+    /** Receives the listeners that throw; null to report them on stderr. */
     private final @Nullable BiConsumer<Object, Throwable> brokenListeners;
 
     private final AtomicInteger bindings = new AtomicInteger();
@@ -74,7 +74,10 @@ public final class Environment {
     private final Callbacks callbacks = new Callbacks();
     private final Metrics metrics = new Metrics(callbacks, callbacks);
 
-    /** The ways in this environment. The gates themselves hold those of the system environment. */
+    /**
+     * The cached ways of each gate in this environment. The ways of the system environment are held by the gates
+     * themselves.
+     */
     private final Map<Gate, WayCache> ways = new ConcurrentHashMap<>();
 
     private final List<PlanListener> planListeners = new CopyOnWriteArrayList<>();
@@ -147,9 +150,9 @@ public final class Environment {
         SystemTime.INSTANCE.onExhausted(SYSTEM.callbacks);
     }
 
-    /** Receives the reports of the metrics and of the thread pool. One class starts faster than three lambdas. */
+    /** Receives the callbacks of the metrics and of the thread pool. One class is faster to load than three lambdas. */
     private final class Callbacks implements Runnable, BiConsumer<Object, Throwable>, IntConsumer {
-        /** The counting of successes was switched on or off. */
+        /** Called when the counting of successes is switched on or off. */
         @Override
         public void run() {
             updateFastPaths();
@@ -195,7 +198,10 @@ public final class Environment {
         }
     }
 
-    /** Binds this environment to the thread until the result is closed, on the same thread. */
+    /**
+     * Binds this environment to the current thread until the returned binding is closed. The binding must be closed on
+     * the same thread.
+     */
     public Binding bind() {
         Environment before = OWN.get();
         OWN.set(this);
@@ -316,7 +322,7 @@ public final class Environment {
     }
 
     /**
-     * As {@link #part}, for one that {@link #switchParts} leaves in place.
+     * Like {@link #part}, for a component that {@link #switchParts} leaves in place.
      *
      * @hidden Internal; not part of the API.
      */
@@ -469,7 +475,7 @@ public final class Environment {
     }
 
     /**
-     * Runs a task whenever such state is {@linkplain #shown announced} or state is discarded.
+     * Runs a task whenever state without a plan is {@linkplain #shown announced}, or any state is discarded.
      *
      * @hidden Internal; not part of the API.
      */
@@ -567,7 +573,7 @@ public final class Environment {
         }
     }
 
-    /** Removes a listener; without effect if it is not there. */
+    /** Removes a listener. Has no effect if the listener is not registered. */
     public synchronized void remove(Listener listener) {
         withoutErrorStream |= listener == ErrorStream.INSTANCE;
         List<Listener> fewer = new ArrayList<>(listeners);
@@ -588,7 +594,10 @@ public final class Environment {
         return listeners;
     }
 
-    /** Takes the lock only after SLF4J is initialized, which may run the application's code. */
+    /**
+     * Adds the default listeners. The lock is taken only after SLF4J is initialized, since that initialization may run
+     * the application's code.
+     */
     private void addDefaultListeners() {
         Listener log = startLog();
         synchronized (this) {
@@ -629,7 +638,10 @@ public final class Environment {
         }
     }
 
-    /** Returns null if SLF4J is missing or fails to start. That failure must not reach the call that has an event. */
+    /**
+     * Returns the listener that logs to SLF4J; null if SLF4J is missing or fails to start. Such a failure must not
+     * reach the call that publishes the event.
+     */
     private @Nullable Listener applicationLog() {
         try {
             return Slf4jListener.ifPresent().orElse(null);

@@ -36,7 +36,7 @@ public final class FailureMatcher {
         return new FailureMatcher(List.of(Throwable.class));
     }
 
-    /** Whether a failure matches. */
+    /** Returns whether a failure matches. */
     public boolean matches(Throwable failure) {
         return isAny(on, failure) && !isAny(except, failure);
     }
@@ -45,7 +45,7 @@ public final class FailureMatcher {
         return isAny(except, failure);
     }
 
-    /** Whether a failure is of a kind, or one of its causes is. */
+    /** Returns whether a failure or one of its causes is of the given type. */
     public static boolean isCausedBy(Throwable failure, Class<? extends Throwable> kind) {
         Throwable cause = failure;
         for (int i = 0; cause != null && i < LONGEST_CHAIN; i++) {
@@ -58,8 +58,8 @@ public final class FailureMatcher {
     }
 
     /**
-     * Returns whether a failure or one of its causes was thrown by a policy. Asking this first spares other failures
-     * the loading of each policy's exception.
+     * Returns whether a failure or one of its causes was thrown by a policy. Checking this first avoids loading each
+     * policy's exception class for other failures.
      */
     public static boolean isCausedByPolicy(Throwable failure) {
         return isCausedBy(failure, FaultToleranceException.class);

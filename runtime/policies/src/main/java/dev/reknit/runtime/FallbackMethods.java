@@ -68,7 +68,10 @@ final class FallbackMethods {
         return found;
     }
 
-    /** Beside overloads that take the parameters, one that takes only a failure may belong to another method. */
+    /**
+     * Returns whether a fallback that takes only a failure is meant for the guarded method. If other overloads take the
+     * method's parameters, such a fallback may belong to another method.
+     */
     private boolean isMeant(Method fallback) {
         Method method = guarded.method();
         return !suspends
@@ -76,7 +79,7 @@ final class FallbackMethods {
                 && (Modifier.isStatic(fallback.getModifiers()) || !Modifier.isStatic(method.getModifiers()));
     }
 
-    /** Inserts a fallback before the first that takes a supertype of its failure. */
+    /** Inserts a fallback before the first fallback that takes a supertype of its failure type. */
     private static void insert(Answer answer, List<Answer> into) {
         int at = 0;
         while (at < into.size() && !into.get(at).failure().isAssignableFrom(answer.failure())) {

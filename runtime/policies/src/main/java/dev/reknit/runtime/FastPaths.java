@@ -9,7 +9,7 @@ import java.util.WeakHashMap;
 
 /**
  * Controls when gates may skip the lookup of the environment and of the receiver's way. A gate caches the result in
- * plain fields, and this class clears them whenever it may have become wrong. While any thread is bound to an
+ * plain fields, and this class clears those fields whenever the result may be stale. While any thread is bound to an
  * environment, no gate caches anything.
  */
 final class FastPaths {

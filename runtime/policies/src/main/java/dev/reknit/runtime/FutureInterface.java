@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The adapter for a library's own future interface, such as Guava's {@code ListenableFuture}. The caller receives a
- * proxy that delegates to a {@link CompletableFuture}. If the final outcome is that of the last attempt, the proxy
+ * proxy that delegates to a {@link CompletableFuture}. If the call ends with the outcome of its last attempt, the proxy
  * delegates failures to the attempt's own future, which may report them in its own way, such as by unchecked
  * exceptions.
  *
@@ -146,7 +146,8 @@ public final class FutureInterface implements DeferredResult<Object> {
                 try {
                     pending.get(0, TimeUnit.NANOSECONDS);
                 } catch (RuntimeException translated) {
-                    // The failure of a finished attempt is not the caller's yet: a policy may still act on it.
+                    // The failure of a finished attempt must not reach the caller yet, since a policy may still act on
+                    // it.
                     if (!pending.isDone()) {
                         throw translated;
                     }

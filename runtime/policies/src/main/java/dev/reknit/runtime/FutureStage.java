@@ -52,7 +52,7 @@ final class FutureStage extends CompletableFuture<@Nullable Object> {
                 .join();
     }
 
-    /** Throws a failure as the future's own {@code get} did, if that did not wrap it. */
+    /** Rethrows a failure unwrapped if the future's own {@code get} threw it unwrapped. */
     void rethrowIfUnwrapped(@Nullable Throwable failure) {
         RuntimeException own = unwrapped;
         if (own != null && own == failure) {

@@ -72,11 +72,12 @@ public final class Gate {
     private boolean quiet;
 
     /**
-     * The way for instances of the declaring class, or for a static method; null while unknown. Not volatile, as above.
+     * The way for instances of the declaring class, or for a static method; null while unknown. Not volatile, for the
+     * same reason as {@code quiet}.
      */
     private @Nullable Way ownWay;
 
-    /** The way of the first receiver class; not volatile for the same reason. */
+    /** The way of the first receiver class. Not volatile, for the same reason as {@code quiet}. */
     private Way way = Way.UNKNOWN;
 
     private final StackReserve stack = new StackReserve();
@@ -87,7 +88,7 @@ public final class Gate {
     /** The ways in the system environment; null until one is needed. */
     private volatile @Nullable WayCache ways;
 
-    /** Null unless a proxy applies the policies for some calls. A gate that has one keeps no fast path. */
+    /** Null unless a proxy applies the policies for some calls. A gate with a bypass does not cache a fast path. */
     private volatile @Nullable Bypass bypass;
 
     private Gate(GuardTarget target, int slots, boolean quiet) {
@@ -307,7 +308,7 @@ public final class Gate {
         way = Way.UNKNOWN;
     }
 
-    /** Whether a call needs no {@link #detour}. */
+    /** Returns whether a call needs no {@link #detour}. */
     public boolean isQuiet() {
         return quiet;
     }

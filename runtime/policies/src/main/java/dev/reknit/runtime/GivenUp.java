@@ -5,16 +5,21 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A failure whose retries are exhausted under a class-level {@code @Retry}. Methods of such a class often call one
- * another, so one failure passes several of them. Without this record, three attempts would become nine.
+ * Records a failure whose retries are exhausted under a class-level {@code @Retry}. Methods of such a class often call
+ * one another, so one failure passes through several of them. Without this record, three attempts would become nine.
  *
  * <p>Failures are compared by identity, but some applications throw the same object repeatedly and on several threads.
- * A record therefore applies only to the calls that enclose the exhausted one: those on its thread's stack and, if it
- * returned a stage, those whose attempt returned that stage or a dependent one, those that receive the failure while
- * the stage completes, and those that waited for it and see the failure wrapped.
+ * A record therefore applies only to the calls that enclose the exhausted call. These are the calls on its thread's
+ * stack and, if the exhausted call returned a stage, also:
  *
- * <p>The table has a fixed size, because an enclosing call asks almost at once. If a record is overwritten first, that
- * call retries. Thread-safe.
+ * <ul>
+ *   <li>calls whose attempt returned that stage or a dependent stage;
+ *   <li>calls that receive the failure while the stage completes;
+ *   <li>calls that waited for the stage and see the failure wrapped.
+ * </ul>
+ *
+ * <p>The table has a fixed size, because an enclosing call looks up the record almost at once. If the record is
+ * overwritten first, the enclosing call retries. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -117,8 +122,8 @@ public final class GivenUp {
     }
 
     /**
-     * Returns whether another guarded method of the object is on the stack. A woven body is recognized by its name, and
-     * that of the current call has already returned. In a class that was woven after loading, the current call's own
+     * Returns whether another guarded method of the object is on the stack. A woven body is recognized by its name; the
+     * body of the current call has already returned. In a class that was woven after loading, the current call's own
      * frame is on the stack too.
      */
     private static boolean isWithinAnother(Object self) {

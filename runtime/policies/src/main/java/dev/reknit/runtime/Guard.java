@@ -216,14 +216,14 @@ public final class Guard {
      *
      * @throws X the exception of the last attempt, unwrapped
      */
-    @SuppressWarnings("NullAway") // the checker does not know type arguments that may be null
+    @SuppressWarnings("NullAway") // NullAway does not understand nullable type arguments.
     public <X extends Exception> void run(Action<X> action) throws X {
         call(null, new OfAction<>(action));
     }
 
     private record OfAction<X extends Exception>(Action<X> action) implements Body<@Nullable Object, X> {
         @Override
-        @SuppressWarnings("NullAway") // the checker does not know type arguments that may be null
+        @SuppressWarnings("NullAway") // NullAway does not understand nullable type arguments.
         public @Nullable Object make() throws X {
             action.make();
             return null;
@@ -244,7 +244,7 @@ public final class Guard {
     }
 
     /** As {@link #stage(Body)}, for a key. */
-    @SuppressWarnings({"unchecked", "NullAway"}) // null only where the body gave null
+    @SuppressWarnings({"unchecked", "NullAway"}) // The result is null only if the body returned null.
     public <T extends @Nullable Object> CompletionStage<T> stage(
             @Nullable Object key, Body<? extends CompletionStage<T>, ?> body) {
         try {

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * @apiNote SPI, for authors of extensions.
  */
 public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMethod, InterceptedMethod {
-    /** The method that is called; for a guard, a static one that takes the key and the lambda. */
+    /** Returns the method that is called; for a guard, a static method that takes the key and the lambda. */
     Method method();
 
     /**
-     * Returns the name by which configuration keys address it, for a receiver class.
+     * Returns the name by which configuration keys address this target, for a receiver class.
      *
      * @hidden Internal; not part of the API.
      */
@@ -40,7 +40,7 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
         return Object.class;
     }
 
-    /** The index of the argument that is the key; -1 if none is. */
+    /** Returns the index of the argument that is the key; -1 if there is none. */
     int keyParameter();
 
     /** Returns the arguments that identify the result of a call. */
@@ -48,7 +48,7 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
         return arguments;
     }
 
-    /** Whether its body can be called by itself, with other arguments than those of the caller. */
+    /** Returns whether the body can be called on its own, with arguments that differ from the caller's. */
     default boolean hasBody() {
         return true;
     }
@@ -63,7 +63,10 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
         return null;
     }
 
-    /** Whether it has an argument that {@linkplain dev.reknit.runtime.input.ReadOnce can be read once} only. */
+    /**
+     * Returns whether the method has an argument that {@linkplain dev.reknit.runtime.input.ReadOnce can be read only
+     * once}.
+     */
     default boolean readsOnce() {
         return false;
     }
@@ -72,8 +75,8 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     <A extends Annotation> @Nullable A annotation(Class<A> type);
 
     /**
-     * Returns false if one of Reknit's own annotations certainly does not apply. Unlike {@link #annotation}, it does not
-     * load the annotation's class.
+     * Returns false if one of Reknit's own annotations certainly does not apply. Unlike {@link #annotation}, it does
+     * not load the annotation's class.
      *
      * @hidden Internal; not part of the API.
      */
@@ -100,22 +103,24 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
         return List.of();
     }
 
-    /** Returns whether the weaver has moved its body, which it does only for a policy. */
+    /** Returns whether the weaver has moved the method's body, which it does only if the method has a policy. */
     default boolean isWoven() {
         return false;
     }
 
-    /** Returns the class that owns the policy state for a receiver class, which is null for a static call. */
+    /**
+     * Returns the class that owns the policy state for a receiver class. The receiver class is null for a static call.
+     */
     Class<?> bean(@Nullable Class<?> type);
 
     /** Returns the names of the policies that an override in the receiver class applies instead. */
     Set<String> leftToOverrides(@Nullable Class<?> type);
 
     /**
-     * The order of its policies, outermost first.
+     * Returns the order of this target's policies, outermost first.
      *
-     * @param standard their names in the default order
-     * @return the same names
+     * @param standard the names of the policies in the default order
+     * @return the same names, in the order to apply
      */
     default List<String> order(List<String> standard) {
         return standard;

@@ -15,7 +15,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The handler behind {@link Guard#client}: applies the policies of an interface to a library's implementation of it. */
+/**
+ * The handler behind {@link Guard#client}: applies the policies of an interface to a library's implementation of it.
+ */
 final class GuardedClient implements InvocationHandler {
     private static final @Nullable Object[] NO_ARGUMENTS = {};
 
@@ -98,7 +100,10 @@ final class GuardedClient implements InvocationHandler {
         return MethodHandles.privateLookupIn(type, MethodHandles.lookup());
     }
 
-    /** The weaver, which reports this for methods with code, does not see these. */
+    /**
+     * Reports a method that returns a publisher. The weaver reports this for methods with code, but does not see
+     * abstract interface methods.
+     */
     private static void reportPublisher(Class<?> type, Method method) {
         String result = method.getReturnType().getName();
         if (result.startsWith("reactor.core.") && DeferredResults.of(method) == null) {

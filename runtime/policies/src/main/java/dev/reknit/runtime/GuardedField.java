@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class GuardedField {
-    /** Counts the changes of all configurations. They are rare, so each makes all fields link again. */
+    /**
+     * Counts the changes of all configurations. Changes are rare, so every change causes all fields to be linked again.
+     */
     private static volatile int changes;
 
     /** A disabled pool calls its first member directly. */

@@ -100,7 +100,7 @@ final class GuardedLambda implements Guarded, GuardTarget {
         return KEY;
     }
 
-    /** Returns the key. Without one, only calls with the same lambda object count as equal. */
+    /** Returns the key. If there is no key, only calls with the same lambda object count as equal. */
     @Override
     public @Nullable Object[] inputs(@Nullable Object[] arguments) {
         return new Object[] {arguments[KEY] == null ? arguments[BODY] : arguments[KEY]};

@@ -56,7 +56,7 @@ public final class GuardedMethod implements Guarded {
     private final boolean blocking;
     private final @Nullable DeferredResult<?> deferred;
 
-    /** Resolved on first use; a race only repeats that. */
+    /** Resolved on first use; a race only repeats the resolution. */
     private volatile @Nullable Invoker body;
 
     private GuardedMethod(
@@ -114,7 +114,10 @@ public final class GuardedMethod implements Guarded {
         return null;
     }
 
-    /** Relocation moves the types of a signature to other packages, but leaves the descriptor that woven code passes. */
+    /**
+     * Finds a method whose types were relocated. Relocation moves the types of a signature to other packages, but does
+     * not update the descriptor that woven code passes.
+     */
     private static @Nullable Method relocated(Method[] methods, String name, String descriptor) {
         List<Method> alike = Arrays.stream(methods)
                 .filter(each -> each.getName().equals(name))
@@ -160,7 +163,7 @@ public final class GuardedMethod implements Guarded {
         return site;
     }
 
-    /** The index of the parameter that is marked as the {@link Key}; -1 if none is. */
+    /** Returns the index of the parameter that is marked as the {@link Key}; -1 if there is none. */
     @Override
     public int keyParameter() {
         return keyParameter;
@@ -195,7 +198,7 @@ public final class GuardedMethod implements Guarded {
         return deferred == null ? this : new GuardedMethod(lookup, method, null, blocking);
     }
 
-    /** False for a class that was woven after loading, or by another engine. */
+    /** Returns false for a class that was woven after loading, or by another engine. */
     @Override
     public boolean hasBody() {
         try {
@@ -287,7 +290,7 @@ public final class GuardedMethod implements Guarded {
         }
     }
 
-    /** Returns the values in annotations that an environment's settings replace. None if it has no valid plan. */
+    /** Returns the annotation values that an environment's settings replace; empty if the method has no valid plan. */
     public List<Overrides.Overridden> overridden(Class<?> type, Environment environment) {
         Overrides configured = environment.configuration().overrides(configuredAs(type), method, bean(type));
         try {
@@ -376,8 +379,8 @@ public final class GuardedMethod implements Guarded {
     }
 
     /**
-     * Returns whether a failed alternate is rolled back. Not if it would wait for the object's lock on another thread
-     * or machine, and not for a transaction, which no checkpoint scope may enclose.
+     * Returns whether a failed alternate is rolled back. It is not rolled back if it would wait for the object's lock
+     * on another thread or machine, or if it is a transaction, which no checkpoint scope may enclose.
      */
     private boolean isRolledBack(Method alternate) {
         Declared own = Declared.of(alternate);

@@ -193,7 +193,9 @@ public final class GuardedStage extends DependentStage<Object> {
         }
     }
 
-    /** Ends the current attempt or delay. Holds no lock meanwhile, because that may run the application's code. */
+    /**
+     * Ends the current attempt or delay. No lock is held meanwhile, because ending it may run the application's code.
+     */
     private void endCurrentStep(Consumer<@Nullable CompletionStage<?>> attemptsEnd) {
         Cancellable wait;
         CompletionStage<?> attempt;
@@ -223,7 +225,10 @@ public final class GuardedStage extends DependentStage<Object> {
         }
     }
 
-    /** Decides a race between the thread that registers a callback and the one that runs it: the second continues. */
+    /**
+     * Decides a race between the thread that registers a callback and the thread that runs it. The thread that arrives
+     * second continues the call.
+     */
     private static final class Handover extends AtomicBoolean {
         private static final long serialVersionUID = 1;
 

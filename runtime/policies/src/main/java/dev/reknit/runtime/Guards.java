@@ -15,15 +15,21 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface Guards {
-    /** The simple names of their annotations, outermost first. */
+    /** Returns the simple names of the policies' annotations, outermost first. */
     String[] value();
 
-    /** The annotations among them that come from a class or an interface, rather than from this method alone. */
+    /**
+     * Returns the names of the policy annotations that come from a class or an interface, rather than from this method
+     * alone.
+     */
     String[] ofClass() default {};
 
     /** The value of {@link #explicit} in classes woven by earlier versions. */
     String UNKNOWN = "?";
 
-    /** The attributes that are written although they equal their defaults, such as {@code Retry.maxRetries}. */
+    /**
+     * Returns the attributes that are set explicitly although they equal their defaults, such as
+     * {@code Retry.maxRetries}.
+     */
     String[] explicit() default UNKNOWN;
 }

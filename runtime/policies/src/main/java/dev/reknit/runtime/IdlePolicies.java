@@ -21,8 +21,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reports policies that can never act, where the weaver could not see it: because of the configuration, or in a
- * {@link Guard}.
+ * Reports policies that can never act, in the cases that the weaver cannot detect: where the configuration is the
+ * cause, or the policy is in a {@link Guard}.
  */
 final class IdlePolicies {
     private IdlePolicies() {}
@@ -106,7 +106,7 @@ final class IdlePolicies {
     }
 
     private record Values(Annotation policy) implements UnreachedDurations.Values {
-        /** Finds lists that leave no failure for the policy. */
+        /** Finds exception lists that leave no failure for the policy to handle. */
         void checkFailures(String on, String except, List<Found> found) {
             Class<?>[] listed = (Class<?>[]) value(on);
             if (listed.length == 0) {

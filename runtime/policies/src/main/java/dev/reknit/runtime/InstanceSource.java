@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 @FunctionalInterface
 public interface InstanceSource {
-    /** The object of a class; null if this has none, so that the runtime creates one. */
+    /** Returns the instance of a class; null if this source has none, in which case the runtime creates one. */
     @Nullable
     Object find(Class<?> type);
 }

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * A bean's method whose calls arrive from the interceptor of {@code reknit-microprofile}. The container has already
  * configured the annotations, so Reknit's configuration does not apply. Thread-safe.
  *
- * <p>As the MicroProfile specification requires, and unlike those of a woven method, its retries cover interrupts,
- * ignore the deadlines of enclosing calls, and always count {@code maxDuration} from the start of the call.
+ * <p>As the MicroProfile specification requires, the retries of such a method cover interrupts, ignore the deadlines of
+ * enclosing calls, and always count {@code maxDuration} from the start of the call. The retries of a woven method
+ * differ in these respects.
  *
  * @hidden Internal; not part of the API.
  */

@@ -23,7 +23,7 @@ public interface Invoker {
     @Nullable
     Object invoke(@Nullable Object self, @Nullable Object[] arguments) throws Throwable;
 
-    /** An invoker of a method that the class behind a lookup may call. */
+    /** Returns an invoker for a method that is accessible to the lookup's class. */
     static Invoker of(MethodHandles.Lookup lookup, Method method) throws IllegalAccessException {
         OpenPackages.share(method.getDeclaringClass());
         if (method.trySetAccessible()) {

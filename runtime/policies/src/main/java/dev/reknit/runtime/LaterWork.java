@@ -46,8 +46,8 @@ public final class LaterWork {
     }
 
     /**
-     * Checks a result, and returns the fix if it has pending work, and otherwise "". After one fix, {@link #isNew} is
-     * always false.
+     * Checks a result. Returns the suggested fix if the result has pending work, and otherwise "". Once a fix has been
+     * returned, {@link #isNew} is always false.
      */
     String fix(Object result, boolean ofGuard) {
         Class<?> type = result.getClass();

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A class as it is described in the stored bytes and, once resolved, its current serializer. */
 final class StoredClass {
-    /** For contents, which have no fields. */
+    /** A class without fields, used for the contents of an object. */
     static final StoredClass NONE =
             new StoredClass(Descriptor.of(Kind.OBJECT, List.of(new Shape("", List.of(), List.of()))));
 
@@ -32,7 +32,7 @@ final class StoredClass {
         route = known.orElse(null);
     }
 
-    /** Returns the same class for objects that are kept as {@link UnknownObject}s. */
+    /** Returns a variant of this class whose objects are read as {@link UnknownObject}s. */
     StoredClass opaque() {
         if (opaque == null) {
             opaque = new StoredClass(descriptor);

@@ -26,7 +26,7 @@ final class StoredGraph {
     private final Map<Integer, EditedCollection> edited = new HashMap<>();
     private final Map<Integer, EditedFields> editedFields = new HashMap<>();
 
-    /** The slots with {@link EditEntries#STORED_KEYS} since their records. */
+    /** The slots that have had an {@link EditEntries#STORED_KEYS} entry since their last full record. */
     private final BitSet byStoredKey = new BitSet();
 
     /** The slots whose edits are not yet applied to their records. They are applied on the first read. */
@@ -186,7 +186,10 @@ final class StoredGraph {
         return body.array();
     }
 
-    /** Makes an edited object look as if it had been written whole. Changes by key may follow its edits. */
+    /**
+     * Applies the pending edits of an object, so that it reads as if it had been written in full. Changes by key may
+     * still follow those edits.
+     */
     private void resolve(int slot) {
         if (!unresolved.get(slot)) {
             return;

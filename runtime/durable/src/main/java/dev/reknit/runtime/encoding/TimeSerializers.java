@@ -66,8 +66,8 @@ final class TimeSerializers {
                     to.putInt(value.getMonthValue());
                 },
                 from -> YearMonth.of(from.takeInt(), from.takeInt()));
-        // Zone rules may change before the value is read. The local time is preserved, since appointments are made in
-        // it.
+        // Zone rules may change before the value is read. The local time is then preserved rather than the instant,
+        // since appointments are made in local time.
         add(
                 ZonedDateTime.class,
                 "=day J\n=nanos J\n=zone Ljava/time/ZoneId;\n=offset I",

@@ -56,7 +56,7 @@ final class TrialEncoding {
         });
     }
 
-    /** Returns the result of a test that writes values; false if one cannot be saved. */
+    /** Runs a test that writes values, and returns its result; returns false if a value cannot be saved. */
     boolean test(Predicate<StateWriter> test) {
         return test(test, Predicate::test);
     }

@@ -74,8 +74,8 @@ final class TypeArguments {
     }
 
     /**
-     * Returns whether a type has an argument that can be checked. {@link ElementTypes} covers those outside of
-     * application classes.
+     * Returns whether a type has a type argument that can be checked here. Type arguments outside of application
+     * classes are checked by {@link ElementTypes}.
      */
     private static boolean hasFinalArgument(ResolvedType type, boolean within) {
         boolean below = within || !isOfPlatform(type.raw());
@@ -88,8 +88,8 @@ final class TypeArguments {
     }
 
     /**
-     * Only final JDK classes are conclusive: containers may store their own markers among the elements, and use
-     * {@code Object[]}.
+     * Returns whether a type is a final JDK class. Only such types can be checked reliably, since containers may store
+     * their own markers among the elements, and use {@code Object[]}.
      */
     private static boolean isFinalOfPlatform(Class<?> type) {
         return isOfPlatform(type) && !type.isArray() && Modifier.isFinal(type.getModifiers());

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnknownFields {
     private static final class Retained {
-        // In a class of its own, so that Caffeine is loaded only if it is needed.
+        // The cache is in a holder class so that Caffeine is loaded only if it is needed.
         static final Cache<Object, UnknownFields> CACHE =
                 Caffeine.newBuilder().weakKeys().build();
     }
@@ -26,7 +26,10 @@ final class UnknownFields {
     /** Whether any object has unknown fields. If not, the lookup is skipped. */
     private static volatile boolean any;
 
-    /** The look-up allocates, so classes that never had such fields skip it too. */
+    /**
+     * Whether any object of a class has had unknown fields. The cache lookup allocates, so it is skipped for all other
+     * classes.
+     */
     private static final ClassValue<AtomicBoolean> AFFECTED = new ClassValue<>() {
         @Override
         protected AtomicBoolean computeValue(Class<?> type) {

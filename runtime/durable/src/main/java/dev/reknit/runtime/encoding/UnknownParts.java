@@ -47,7 +47,10 @@ final class UnknownParts {
                 || targets.stream().anyMatch(this::contains);
     }
 
-    /** Walks everything reachable, and then passes each finding on to the objects that refer to it. */
+    /**
+     * Visits all objects reachable from a slot, and then propagates the mark of each object that cannot be created to
+     * the objects that refer to it.
+     */
     private void decide(int start) {
         Map<Integer, List<Integer>> holders = new HashMap<>();
         Deque<Integer> found = new ArrayDeque<>();
@@ -100,7 +103,10 @@ final class UnknownParts {
         return any;
     }
 
-    /** Reads the fields of an object or value. A removed field keeps its own value, so it does not count. */
+    /**
+     * Returns whether an object or value cannot be created, by reading its fields. Removed fields are ignored, since
+     * their values are preserved separately.
+     */
     private boolean isUnknown(StoredClass type, ByteInput in, List<Integer> targets) {
         Serializer serializer = type.serializer(types);
         if (serializer instanceof UnknownSerializer) {

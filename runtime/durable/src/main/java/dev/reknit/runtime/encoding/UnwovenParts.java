@@ -36,9 +36,9 @@ final class UnwovenParts {
     /**
      * Throws if a recovery has left an object of an unwoven class in the state, or has failed because of such a class.
      *
-     * <p>The journal does not record which classes were woven. A class counts if the weaver listed it for the state and
-     * it is in the same jar or folder as the durable class. Objects of other classes may never have been saveable, and
-     * the journal alone keeps recovering them.
+     * <p>The journal does not record which classes were woven. A class is therefore reported only if the weaver listed
+     * it for the state and it is in the same jar or folder as the durable class. Objects of other classes may never
+     * have been saveable, and are still recovered by replaying the journal.
      */
     static void check(Object root, List<Class<?>> declared, @Nullable Throwable failure) {
         Set<Class<?>> unwoven = new LinkedHashSet<>();

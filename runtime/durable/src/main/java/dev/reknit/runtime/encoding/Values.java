@@ -198,7 +198,7 @@ final class Values {
                 from -> parse.apply(from.takeText()));
     }
 
-    /** Adds the serializer of such a class to a family. */
+    /** Adds to a map the serializer of a class that is saved through {@code toString}. */
     static <T> void text(Map<Class<?>, Serializer> all, Class<?> type, String name, Function<String, T> parse) {
         all.put(type, text(type, name, parse));
     }

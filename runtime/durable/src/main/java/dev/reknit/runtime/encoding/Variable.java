@@ -4,9 +4,9 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Parameter;
 
 /**
- * A field or parameter, for the message that its value was saved with different type arguments.
+ * Describes a field or parameter in the error message for a value that was saved with different type arguments.
  *
- * @param remedy the remedy, as a sentence
+ * @param remedy a sentence that tells the user how to fix the error
  */
 record Variable(String name, String remedy) {
     static Variable of(Field field) {

@@ -78,7 +78,7 @@ public final class WrittenHash implements WrittenValues {
     /** A larger unmodifiable collection is assumed to predate the call, and its elements are not hashed. */
     private static final int MAX_ELEMENTS = 32;
 
-    /** The same limit for a plain collection, such as one from a stream or a library. */
+    /** Like {@link #MAX_ELEMENTS}, for a plain collection, such as one from a stream or a library. */
     private static final int MAX_ELEMENTS_OF_PLAIN = 256;
 
     private static final Set<Class<?>> ATOMICS = Set.of(AtomicInteger.class, AtomicLong.class, AtomicReference.class);
@@ -172,8 +172,8 @@ public final class WrittenHash implements WrittenValues {
     }
 
     /**
-     * The call iterated in an unspecified order. It may assign the same values to different objects, which a sum does
-     * not show.
+     * Notes that the call iterated in an unspecified order. A replay may then assign the same values to different
+     * objects, which a sum does not detect.
      */
     @Override
     public void metUnsteadyOrder() {
@@ -256,8 +256,8 @@ public final class WrittenHash implements WrittenValues {
     }
 
     /**
-     * Adds the difference between the old and new value. It is 0 for equal values, which may be one object in another
-     * process.
+     * Adds the difference between the hashes of the old and new value. The difference is 0 for equal values, since they
+     * may be the same object in another process.
      */
     @Override
     public void replaced(Object holder, @Nullable Object old, @Nullable Object now) {
@@ -340,8 +340,8 @@ public final class WrittenHash implements WrittenValues {
     }
 
     /**
-     * Hashes an untracked mutable object. That is valid only if the call itself stored it, since others may have
-     * changed unnoticed.
+     * Hashes an untracked mutable object. This is valid only if the call itself stored the object, since other
+     * untracked objects may have changed unnoticed.
      */
     private long ofWritten(Object value) {
         if (Additions.isPlainCollection(value) || (ATOMICS.contains(value.getClass()) && !table.isKnown(value))) {
@@ -376,8 +376,8 @@ public final class WrittenHash implements WrittenValues {
     }
 
     /**
-     * Reads only immutable JDK containers. Reading others may run application code, or make the call copy their
-     * elements.
+     * Hashes the contents of an immutable JDK container. Other containers are not read, since reading them may run
+     * application code, or make the call copy their elements.
      */
     private long ofContents(Object value, int depth) {
         if (value instanceof Optional<?> optional) {

@@ -29,7 +29,10 @@ final class WrittenKeys {
     /** The value of each key. */
     private @Nullable Object[] found = NONE;
 
-    /** The collection's own object for each key; {@link #keys} itself if that has the same bytes. */
+    /**
+     * For each key, the equal key object that the collection holds. This is the {@link #keys} array itself if equal
+     * keys have the same bytes.
+     */
     private @Nullable Object[] stored = NONE;
 
     private void findAll(boolean byBytes) {
@@ -120,7 +123,9 @@ final class WrittenKeys {
         }
     }
 
-    /** Passes on each key that has another value now, and releases all. */
+    /**
+     * Passes each key whose value has changed since the lookup to a consumer, and then releases all keys and values.
+     */
     void compare(BiConsumer<Object, @Nullable Object> changed) {
         for (int i = 0; i < keys.length; i++) {
             if (isChanged(i)) {

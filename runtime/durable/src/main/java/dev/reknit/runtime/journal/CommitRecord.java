@@ -42,12 +42,15 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
             return root != 0;
         }
 
-        /** Returns where the logged checkpoint ends that has the changes, if they did not fit; otherwise 0. */
+        /**
+         * Returns the end position of the logged checkpoint that holds the changes if they did not fit into this
+         * record; otherwise 0.
+         */
         public long spilledAt() {
             return isInline() ? 0 : base;
         }
 
-        /** Passes on the changes as records of a snapshot, each in an array of its own. */
+        /** Passes the changes to a sink as snapshot records, each in its own array. */
         public void forEach(RecordSink to) {
             for (ByteBuffer from = data.duplicate(); from.hasRemaining(); ) {
                 int type = from.get();
@@ -71,7 +74,10 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
         return new CommitRecord(flags, millis, label, List.of(sections), from);
     }
 
-    /** Returns whether a call has made the changes. Others were made outside of journaled calls, or by a rollback. */
+    /**
+     * Returns whether the changes were made by a journaled call, rather than outside of journaled calls or by a
+     * rollback.
+     */
     public boolean isOfCall() {
         return label.hasRemaining();
     }
@@ -86,7 +92,10 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
         return (flags & flag) != 0;
     }
 
-    /** Returns the data of a record without the changes of some objects: null if it has none, empty if no others. */
+    /**
+     * Returns the data of a record without the changes of deleted objects. Returns null if the record has no such
+     * changes, and an empty buffer if it has no other changes.
+     */
     public static @Nullable ByteBuffer erase(ByteBuffer data, LongPredicate isDeleted) {
         CommitRecord record = read(data);
         if (record.sections.stream().noneMatch(each -> isDeleted.test(each.object))) {
@@ -177,7 +186,7 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
         }
     }
 
-    /** Reads a length and as many bytes. */
+    /** Reads a length, followed by a block of that many bytes. */
     public static ByteBuffer block(ByteBuffer from) {
         int length = Math.toIntExact(number(from));
         ByteBuffer block = from.slice(from.position(), length);

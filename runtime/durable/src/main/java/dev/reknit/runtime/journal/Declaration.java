@@ -31,10 +31,10 @@ public record Declaration(
     private static final int HAS_REGION = 4;
 
     /**
-     * A method as the following entries call it.
+     * The declaration of a method that the following entries call.
      *
      * @param signature its {@link #descriptor}, followed by the generic types of its parameters
-     * @param parameters their names
+     * @param parameters the names of its parameters
      */
     public record DeclaredMethod(String name, int version, String signature, List<String> parameters) {
         /** Returns the method descriptor, with {@code void} as the return type. */
@@ -42,7 +42,10 @@ public record Declaration(
             return signature.substring(0, signature.indexOf(')') + 2);
         }
 
-        /** As {@link dev.reknit.runtime.encoding.ParameterTypes#text}. */
+        /**
+         * Returns the generic parameter types, in the format of
+         * {@link dev.reknit.runtime.encoding.ParameterTypes#text}.
+         */
         public String generic() {
             return signature.substring(descriptor().length());
         }

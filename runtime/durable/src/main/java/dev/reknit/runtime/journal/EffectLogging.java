@@ -11,7 +11,7 @@ import dev.reknit.runtime.state.UndoLog;
  */
 public interface EffectLogging extends RedoListener {
     /**
-     * Begins a call that is within no other journaled or atomic one.
+     * Begins a call that is not nested in another journaled or atomic call.
      *
      * @param waits whether the call itself waits for the fsync; otherwise {@link JournalGate#awaitSafe} does
      */

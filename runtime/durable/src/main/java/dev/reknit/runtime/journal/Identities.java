@@ -14,8 +14,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects reachable from a call's arguments that are parts of the state. An entry has the number of each instead of
- * a copy, so a replay passes the same parts. Guarded by the object's lock.
+ * The objects reachable from a call's arguments that are parts of the state. A journal entry stores the number of each
+ * such part instead of a copy, so a replay passes the same parts. Guarded by the lock of the durable object.
  *
  * @hidden Internal; not part of the API.
  */
@@ -43,9 +43,9 @@ public final class Identities implements CallEncoding.Known {
     }
 
     /**
-     * A part without a number may get one by a logged checkpoint. A part with a number is
-     * {@linkplain UndoLog#reachElement reported to the undo log}, since the call can change it without reading it from
-     * the state.
+     * Returns whether an object is a part of the state. A checkpoint may be logged to give a number to a part that has
+     * none. A part with a number is {@linkplain UndoLog#reachElement reported to the undo log}, since the call can
+     * change it without reading it from the state.
      */
     @Override
     public boolean has(Object object, long place) {
@@ -64,7 +64,7 @@ public final class Identities implements CallEncoding.Known {
         return true;
     }
 
-    /** Returns those of the reachable objects that are not parts. */
+    /** Returns the given objects, except the parts of the state. */
     List<Object> without(List<Object> given) {
         if (count == 0) {
             return given;

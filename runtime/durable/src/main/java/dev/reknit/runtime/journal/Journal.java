@@ -42,7 +42,7 @@ public final class Journal {
     private final @Nullable String key;
     private final JournaledMethods methods;
 
-    /** Null until the first command: an object that logs effects needs none of it. */
+    /** Null until the first command, since an object that logs effects needs no buffers. */
     private @Nullable CommandBuffers buffers;
 
     /** The classes that arguments may have; null until the object is recovered. */
@@ -51,12 +51,12 @@ public final class Journal {
     private long calls;
 
     /**
-     * The last record that {@linkplain #belongsToCall belongs to a call}. Callers read it without the lock; a later
-     * value only makes them wait longer.
+     * The position of the last record that {@linkplain #belongsToCall belongs to a call}. Callers read it without the
+     * lock; a later value only makes them wait longer.
      */
     private volatile long behindCall;
 
-    /** The last call that was within no other scope, for reuse. */
+    /** The last call that was not nested in another scope, kept for reuse. */
     private @Nullable CommandCall outermost;
 
     /**
@@ -67,12 +67,15 @@ public final class Journal {
     /** The time zone and locales of the last declaration; null until a call has read them. */
     private @Nullable Region region;
 
-    /** Whether the next call on this thread is a replay. The next field says whether that was rolled back. */
+    /**
+     * Whether the next call on this thread is a replay. The next field records whether the replayed call was rolled
+     * back.
+     */
     private boolean replaying;
 
     private boolean takenBack;
 
-    /** The arguments of that call that are parts of the state. */
+    /** The arguments of the replayed call that are parts of the state. */
     private Collection<Object> replayedParts = List.of();
 
     /** Whether the replayed entry is of {@link RecordType#CALL}, whose hash is computed differently. */
@@ -166,7 +169,8 @@ public final class Journal {
             return ReplayResult.NONE;
         }
         if (there.last() > after && store().failure() == null) {
-            store().awaitDurable(there.last()); // Another object with this name may have lived in this process.
+            store().awaitDurable(
+                            there.last()); // Another object with this name may have existed earlier in this process.
         }
         ReplayResult result = there.last() > after
                 ? new Replay(this, self, there, after, types, objects, listener).run(records)
@@ -309,7 +313,7 @@ public final class Journal {
         outermost = call;
     }
 
-    /** Returns whether the call that begins is a replay, and resets that. */
+    /** Returns whether the call that is beginning is a replay, and clears the flag. */
     public boolean takeReplaying() {
         boolean is = replaying;
         replaying = false;
@@ -359,8 +363,8 @@ public final class Journal {
     }
 
     /**
-     * Finishes the arguments, and does all else that can be done before the body runs, so that little can fail after
-     * it.
+     * Finishes encoding the arguments, and does all other work that can be done before the body runs, so that little
+     * can fail afterwards.
      *
      * @throws dev.reknit.StateCaptureException if an argument cannot be saved
      * @throws StoreException if the store has failed

@@ -166,7 +166,7 @@ public final class JournalGate {
         EffectLogging effects = owner.effects();
         Object enclosing = log.redo() != null ? log.redo() : CurrentCall.journalOfThread();
         if (enclosing == journal || (enclosing == null && effects == null)) {
-            // An object that logs effects gets here while it replays older commands.
+            // An object that logs effects also takes this path while it replays older commands.
             return CommandCall.open(owner, method, scope, log, from, waits);
         }
         if (enclosing == null) {

@@ -22,26 +22,26 @@ public interface JournalOwner extends StateOwner {
     }
 
     /**
-     * Logs the changes that were made outside of journaled calls since the last entry, before a command. Called with
+     * Logs, before a command, the changes that were made outside of journaled calls since the last entry. Called with
      * the object's lock held, in the scope of the call, before its arguments are encoded.
      *
-     * @param log has the copies that were made when the scope was opened
-     * @param from where those begin
+     * @param log the undo log, with the copies that were made when the scope was opened
+     * @param from the index in the undo log at which those copies begin
      * @throws dev.reknit.StateCaptureException if a part cannot be saved; the body must not run
      * @throws dev.reknit.runtime.store.StoreException if the changes cannot be appended; the body must not run
      */
     void beforeCall(UndoLog log, int from);
 
     /**
-     * Returns the number by which the journal knows an argument; 0 if it is no part of the state. Called between
-     * {@link #beforeCall} and the body, and may append a record as that does.
+     * Returns the object number of an argument in the journal; 0 if the argument is not part of the state. Called
+     * between {@link #beforeCall} and the body. Like that method, it may append a record.
      */
     long numberOf(Object argument, UndoLog log);
 
     /** Saves the durable objects among the arguments before the entry is appended, since its replay needs them. */
     default void saveReferred() {}
 
-    /** Notes that the call has failed, so that those objects need not be saved. */
+    /** Notes that the call has failed, so that the durable objects among its arguments need not be saved. */
     default void forgetReferred() {}
 
     /** Notes that the holder of the lock begins a call that returns only when it is durable. */
@@ -55,7 +55,7 @@ public interface JournalOwner extends StateOwner {
         return null;
     }
 
-    /** Returns whether a change outside of journaled calls is known since the last one began. */
+    /** Returns whether a change outside of journaled calls has been detected since the last journaled call began. */
     default boolean isChangedOutside() {
         return false;
     }

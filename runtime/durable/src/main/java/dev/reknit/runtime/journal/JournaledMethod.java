@@ -64,7 +64,10 @@ public record JournaledMethod(
         return durability != Durability.ASYNC && !added;
     }
 
-    /** Unlike the simple name, this needs no access to an enclosing class. */
+    /**
+     * Returns the name of a class without its package. Unlike the simple name, this needs no access to an enclosing
+     * class.
+     */
     private static String nameInPackage(Class<?> type) {
         return type.getName().substring(type.getName().lastIndexOf('.') + 1);
     }
@@ -78,7 +81,7 @@ public record JournaledMethod(
         return descriptor() + generic.text();
     }
 
-    /** Returns the name and version by which entries refer to it. */
+    /** Returns the name and version by which journal entries refer to this method. */
     String entry() {
         return "\"" + name + "\" version " + version;
     }

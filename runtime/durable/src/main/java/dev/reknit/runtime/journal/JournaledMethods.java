@@ -112,8 +112,8 @@ public final class JournaledMethods {
     }
 
     /**
-     * Returns the handle for replay. It calls exactly the method that wrote the entry, bypassing overrides and also the
-     * policies, which have admitted the original call.
+     * Returns the method handle for replay. The handle calls exactly the method that wrote the entry. It bypasses
+     * overrides, and also the policies, since they have already admitted the original call.
      */
     private static MethodHandle handle(Method method, MethodHandles.Lookup lookup) {
         try {
@@ -144,7 +144,10 @@ public final class JournaledMethods {
         }
     }
 
-    /** Creates a gate whose scopes roll back several journaled calls at once. The class must have such a method. */
+    /**
+     * Creates a gate whose scopes roll back several journaled calls at once. The class must have at least one journaled
+     * method.
+     */
     public CheckpointGate enclosingGate() {
         Method method = methods.get(0).method();
         try {

@@ -36,7 +36,7 @@ public final class LogIndex implements RecordReader {
     /** The keys of {@link #numbers}, in order. Null until a page of them is requested. */
     private @Nullable NavigableSet<Named> sorted;
 
-    /** The positions of the tombstones that no pack has yet. */
+    /** The positions of the tombstones that are not yet in a pack. */
     private final Map<Named, Long> removed = new ConcurrentHashMap<>();
 
     /** The objects that a committed transaction removes and that have no tombstone yet, with their last checkpoints. */
@@ -49,7 +49,7 @@ public final class LogIndex implements RecordReader {
             return compare(name, key, other.name, other.key);
         }
 
-        // Written out, since the generated methods take 20 ms to link.
+        // Implemented by hand, since the generated record methods take 20 ms to link.
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Named that && name.equals(that.name) && Objects.equals(key, that.key);
@@ -224,7 +224,7 @@ public final class LogIndex implements RecordReader {
         }
     }
 
-    /** As {@link #pass}, once the log has the new name. */
+    /** Like {@link #pass}, for use after the new name has been written to the log. */
     public synchronized void renamed(String from, String to, @Nullable String key, long number) {
         pass(from, to, key, number);
         if (number != 0) {
@@ -244,7 +244,10 @@ public final class LogIndex implements RecordReader {
         had.forEach(pendingRemovals::remove);
     }
 
-    /** Returns whether a committed transaction removes the object with a number, whose tombstone is still missing. */
+    /**
+     * Returns whether a committed transaction removes the object with the given number, and its tombstone has not been
+     * written yet.
+     */
     public boolean isRemovalPending(long number) {
         return !pendingRemovals.isEmpty() && pendingRemovals.containsKey(number);
     }
@@ -290,7 +293,10 @@ public final class LogIndex implements RecordReader {
         objects.remove(number);
     }
 
-    /** Returns the tombstones that no pack has yet, with their positions. An erasure removes its own. */
+    /**
+     * Returns the tombstones that are not yet in a pack, with their positions. An erasure removes its own tombstone
+     * from the returned map.
+     */
     public Map<Named, Long> removed() {
         return removed;
     }

@@ -31,12 +31,12 @@ public final class LoggedObject {
     private long lastUnit;
     private long entries;
 
-    /** The void records, with the positions of their abort records; null before the first. */
+    /** Maps the position of each void record to the position of its abort record; null until a record is voided. */
     private @Nullable NavigableMap<Long, Long> aborted;
 
     /**
-     * The end positions of the changes of undecided atomic calls; null before the first. After a crash, some may never
-     * be decided.
+     * The end positions of the changes of undecided atomic calls; null until there is such a call. After a crash, some
+     * calls may never be decided.
      */
     private @Nullable NavigableSet<Long> undecided;
 
@@ -64,7 +64,10 @@ public final class LoggedObject {
         aborted.put(entry, position);
     }
 
-    /** Notes a redo record of some objects; {@code spilledAt} and {@code base} are as in this one's section. */
+    /**
+     * Notes a redo record that covers the given number of objects. {@code spilledAt} and {@code base} come from this
+     * object's section of the record.
+     */
     synchronized void committed(long position, long spilledAt, long base, boolean isOfCall, int objects) {
         entries += isOfCall ? 1 : 0;
         if (spilledAt != 0) {
@@ -111,7 +114,10 @@ public final class LoggedObject {
         LAST.lazySet(this, Math.max(last, position));
     }
 
-    /** Reads its records after one position, up to another. They have to be durable. */
+    /**
+     * Reads this object's records after position {@code after}, up to position {@code until}. The records must be
+     * durable.
+     */
     public void read(DirectAccess.LogRanges log, long after, long until, RecordReader reader) {
         long[] runs;
         synchronized (this) {
@@ -122,12 +128,12 @@ public final class LoggedObject {
         }
     }
 
-    /** Returns its number in the log. */
+    /** Returns the object's number in the log. */
     public long number() {
         return number;
     }
 
-    /** Returns the name and key that the store has it under; null if nothing declares them. */
+    /** Returns the object's name and key in the store; null if they have not been declared. */
     public synchronized LogIndex.@Nullable Named named() {
         return named;
     }
@@ -136,28 +142,31 @@ public final class LoggedObject {
         named = now;
     }
 
-    /** Returns whether the log has all of it, from its first declaration. */
+    /** Returns whether the log contains all records of this object, from its first declaration on. */
     public synchronized boolean isWhole() {
         return isWhole;
     }
 
-    /** Returns the position of its first record in the log; 0 if there is none. */
+    /** Returns the position of the object's first record in the log; 0 if there is none. */
     public synchronized long first() {
         return positions.first();
     }
 
-    /** Returns the position of its first record after one; {@link Long#MAX_VALUE} if there is none. */
+    /**
+     * Returns the position of the object's first record after the given position; {@link Long#MAX_VALUE} if there is
+     * none.
+     */
     public synchronized long firstAfter(long position) {
         return positions.higher(position);
     }
 
-    /** Returns the position of its last record. */
+    /** Returns the position of the object's last record. */
     public long last() {
         return last;
     }
 
     /**
-     * Returns whether it has no record after a checkpoint.
+     * Returns whether the object has no record after the given checkpoint.
      *
      * @deprecated {@link #firstAfter} skips the records of other objects by itself
      */
@@ -166,22 +175,27 @@ public final class LoggedObject {
         return last <= checkpoint;
     }
 
-    /** Returns the position of its last record in the log up to one; 0 if there is none. */
+    /**
+     * Returns the position of the object's last record in the log at or before the given position; 0 if there is none.
+     */
     public synchronized long lastUpTo(long position) {
         return positions.floor(position);
     }
 
-    /** Returns where its last redo record or logged checkpoint ends; 0 if there is none. */
+    /** Returns the end position of the object's last redo record or logged checkpoint; 0 if there is none. */
     public synchronized long lastCheckpoint() {
         return lastCheckpoint;
     }
 
-    /** Returns the position of a valid redo record with its whole state; 0 if none is known. */
+    /** Returns the position of a valid redo record that contains the object's whole state; 0 if none is known. */
     public synchronized long lastImage() {
         return isTrueAt(lastImage) ? lastImage : 0;
     }
 
-    /** Returns the position of the last atomic call that it shared with another object or store; 0 for none. */
+    /**
+     * Returns the position of the object's last atomic call that also involved another object or store; 0 if there is
+     * none.
+     */
     public synchronized long lastUnit() {
         return lastUnit;
     }
@@ -196,7 +210,10 @@ public final class LoggedObject {
         return undecided != null && undecided.contains(checkpoint);
     }
 
-    /** Returns where its last undecided checkpoint up to a position ends; 0 if there is none. */
+    /**
+     * Returns the end position of the object's last undecided checkpoint at or before the given position; 0 if there is
+     * none.
+     */
     public synchronized long undecidedUpTo(long position) {
         return undecided == null ? 0 : Objects.requireNonNullElse(undecided.floor(position), 0L);
     }
@@ -217,7 +234,7 @@ public final class LoggedObject {
         }
     }
 
-    /** Returns whether any of its records is marked as void. */
+    /** Returns whether any record of this object is marked as void. */
     public synchronized boolean hasAborted() {
         return aborted != null && !aborted.isEmpty();
     }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the JDK's collectors create tracked collections, whose changes are logged without a copy. In a call that is or
- * may be replayed they stay as they are: the hash of such a call covers every tracked collection that it fills.
+ * may be replayed, the collectors are left unchanged, because the hash of such a call covers every tracked collection
+ * that the call fills.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

@@ -168,7 +168,7 @@ public final class ObjectLog {
         }
     }
 
-    /** Keeps the next records from being pruned, until the index has them and {@link #endAppend} is called. */
+    /** Prevents the next records from being pruned until they have been indexed and {@link #endAppend} is called. */
     public void beginAppend() {
         appending.setRelease(store().durable() + 1);
     }
@@ -179,7 +179,7 @@ public final class ObjectLog {
         isCut = true;
     }
 
-    /** Ends {@link #beginAppend}. */
+    /** Ends the protection from pruning that {@link #beginAppend} started. */
     public void endAppend() {
         appending.setRelease(0);
     }
@@ -242,7 +242,10 @@ public final class ObjectLog {
         return last;
     }
 
-    /** Returns a position from which on the index may lack records of the object; 0 if it has all that are durable. */
+    /**
+     * Returns the position from which the index may lack records of the object; 0 if the index contains all its durable
+     * records.
+     */
     public long unsettledFrom() {
         return appending.getAcquire();
     }
@@ -266,7 +269,7 @@ public final class ObjectLog {
         to.putLong(entry);
     }
 
-    /** Returns the same kind of failure, with a text before its message. */
+    /** Returns an exception of the same kind, with the given text prepended to its message. */
     public static StoreException withContext(String what, StoreException why) {
         return why instanceof StoreFailedException
                 ? new StoreFailedException(what + why.getMessage(), why)

@@ -13,12 +13,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the journal records of one object. When many objects are recovered from one journal, the first few scan it
- * themselves. Then it is read once for all others, and their records are kept in memory. Otherwise recovery would take
- * quadratic time. Thread-safe.
+ * Reads the journal records of one object. When many objects are recovered from one journal, the first few each scan
+ * the journal. The journal is then read once for all remaining objects, and their records are kept in memory. Without
+ * this cache, recovery would take quadratic time. Thread-safe.
  */
 final class ObjectRecords {
-    /** The number of scans before that. Each object makes two: for its checkpoints, and for its calls. */
+    /**
+     * The number of scans before the records are cached in memory. Each object makes two scans: one for its
+     * checkpoints, and one for its calls.
+     */
     private static final int MAX_SCANS = 4;
 
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;

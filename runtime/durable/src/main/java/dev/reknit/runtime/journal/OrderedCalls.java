@@ -55,7 +55,10 @@ public final class OrderedCalls {
     /** Written in place of the length of the classes if {@link FieldNotes} come first. */
     private static final int NOTES = -1;
 
-    /** Precedes the secret of a call. No call without one begins so, since it is not valid modified UTF-8. */
+    /**
+     * The marker that precedes the secret of a call. A call without a secret never begins with these bytes, since they
+     * are not valid modified UTF-8.
+     */
     private static final int SECRET = -1;
 
     /** Whether this process has ever had a replicated object. */
@@ -99,7 +102,10 @@ public final class OrderedCalls {
         used = true;
     }
 
-    /** Returns whether any object may be replicated. In most applications none is, which saves each call a check. */
+    /**
+     * Returns whether any object may be replicated. Most applications have no replicated object, so their calls can
+     * skip a check.
+     */
     static boolean isUsed() {
         return used;
     }
@@ -210,10 +216,10 @@ public final class OrderedCalls {
     }
 
     /**
-     * Executes a call. One thread at a time calls this, with the object's lock.
+     * Executes a call. Must be called by one thread at a time, with the object's lock held.
      *
      * @param millis the time of the call, in milliseconds since the epoch
-     * @param given receives the arguments before the body does
+     * @param given receives the arguments before the body runs
      * @throws ReplayException if this version of the class cannot execute the call; nothing has changed
      */
     public Outcome run(Object self, byte[] call, long millis, Consumer<@Nullable Object[]> given) {

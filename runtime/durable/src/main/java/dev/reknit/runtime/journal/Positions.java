@@ -2,7 +2,10 @@ package dev.reknit.runtime.journal;
 
 import java.util.Arrays;
 
-/** A sorted set of log positions, held as runs. Adding to it allocates only while it grows. Not thread-safe. */
+/**
+ * A sorted set of log positions, stored as runs of consecutive positions. Adding a position allocates only if the array
+ * must grow. Not thread-safe.
+ */
 final class Positions {
     private static final int LENGTH_BITS = 12;
     private static final long MAX_LENGTH = (1L << LENGTH_BITS) - 1;
@@ -10,7 +13,10 @@ final class Positions {
     /** Higher positions stand for records that a failed store has discarded. */
     private static final long MAX_POSITION = Long.MAX_VALUE >> LENGTH_BITS;
 
-    /** Each has its first position, and in the low bits how many follow. */
+    /**
+     * Each element encodes a run: its first position in the high bits, and the number of following positions in the low
+     * bits.
+     */
     private long[] runs = new long[2];
 
     private int count;
@@ -26,7 +32,7 @@ final class Positions {
     void add(long position) {
         int at = count;
         while (at > 0 && first(runs[at - 1]) > position) {
-            at--; // An abort record is indexed without the object's lock, so it may come late.
+            at--; // An abort record is indexed without the object's lock, so its position may be added out of order.
         }
         if (position > MAX_POSITION || (at > 0 && position <= last(runs[at - 1]))) {
             return;
@@ -47,13 +53,13 @@ final class Positions {
         return count == 0 ? 0 : first(runs[0]);
     }
 
-    /** Returns the highest position up to one; 0 if there is none. */
+    /** Returns the highest position at or before the given position; 0 if there is none. */
     long floor(long position) {
         int at = firstRunAfter(position);
         return at < count && first(runs[at]) <= position ? position : at == 0 ? 0 : last(runs[at - 1]);
     }
 
-    /** Returns the lowest position after one; {@link Long#MAX_VALUE} if there is none. */
+    /** Returns the lowest position after the given position; {@link Long#MAX_VALUE} if there is none. */
     long higher(long position) {
         int at = firstRunAfter(position);
         return at == count ? Long.MAX_VALUE : Math.max(position + 1, first(runs[at]));

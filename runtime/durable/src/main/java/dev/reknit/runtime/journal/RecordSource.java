@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public interface RecordSource {
-    /** Returns their index; null if there are none. */
+    /** Returns the index of the object's records; null if it has no records. */
     @Nullable
     LoggedObject logged();
 
-    /** Reads those after a position, in order. Records of other objects may be among them. */
+    /** Reads the object's records after a position, in order. Records of other objects may be among them. */
     void read(long after, RecordReader reader);
 }

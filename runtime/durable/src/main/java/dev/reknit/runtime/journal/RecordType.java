@@ -50,7 +50,7 @@ public final class RecordType {
      */
     public static final int SECRET_FLAG = 1 << 30;
 
-    /** The length of that secret, which follows the hashes of the call. */
+    /** The length of a call's UUID secret, which follows the hashes of the call. */
     public static final int SECRET_BYTES = 32;
 
     private RecordType() {}

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The methods that woven code calls instead of the JDK's sources of time, randomness, time zone and locale. Within a
- * command they return the recorded values, and elsewhere those of the JDK. Each has the parameters of the method that
- * it replaces, after the receiver if there is one.
+ * command they return the recorded values, and elsewhere the JDK's values. Each method has the parameters of the method
+ * that it replaces, preceded by the receiver if there is one.
  *
  * <p>UUIDs and {@link SecureRandom} stay cryptographically strong: they are derived from a secret of 256 bits in the
  * call's entry. Other random numbers come from an independent seed of 64 bits, and are as predictable as the JDK's.
@@ -44,7 +44,10 @@ public final class Recorded {
 
     private Recorded() {}
 
-    /** Returns the clock to read instead of the given one. Only a system clock is replaced, so that of a test stays. */
+    /**
+     * Returns the clock to read instead of the given clock. Only a system clock is replaced, so a test clock is
+     * returned unchanged.
+     */
     public static Clock clock(Clock clock) {
         return SYSTEM_CLOCK.isInstance(clock) && CurrentCall.moment() != null ? clock(clock.getZone()) : clock;
     }
@@ -92,7 +95,10 @@ public final class Recorded {
         Collections.shuffle(list, newRandom());
     }
 
-    /** Returns the generator to use in place of one read from a field. A subclass, such as a test's, stays. */
+    /**
+     * Returns the generator to use in place of a generator that was read from a field. An instance of a subclass, such
+     * as a test double, is returned unchanged.
+     */
     public static @Nullable SecureRandom secureRandom(@Nullable SecureRandom random) {
         return random != null && random.getClass() == SecureRandom.class && CurrentCall.moment() != null
                 ? new RecordedSecureRandom(random, false)

@@ -3,7 +3,7 @@ package dev.reknit.runtime.journal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry cannot be replayed. Recovery wraps this in an exception that names the object.
+ * Thrown if a journal entry cannot be replayed. Recovery wraps it in an exception that names the object.
  *
  * @hidden Internal; not part of the API.
  */

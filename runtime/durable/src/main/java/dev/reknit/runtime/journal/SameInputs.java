@@ -6,8 +6,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each replica the same time and randomness for one call. For a journaled call, they are those in its entry. For
- * one thread.
+ * Gives each replica the same time and randomness for one call. For a journaled call, these inputs are the ones
+ * recorded in its journal entry. Confined to one thread.
  *
  * @hidden Internal; not part of the API.
  */
@@ -17,16 +17,16 @@ public final class SameInputs {
     private final boolean journaled;
     private final RecordedInputs inputs;
 
-    /** Is open while one replica makes the call. */
+    /** A scope that is open while one replica executes the call. */
     public interface Use extends AutoCloseable {
         @Override
         void close();
     }
 
     /**
-     * Takes the inputs of the call that this thread is in.
+     * Captures the inputs of the call that this thread is executing.
      *
-     * @param journal of the object; null while it is being constructed
+     * @param journal the journal of the object; null while the object is being constructed
      */
     public SameInputs(@Nullable Journal journal) {
         RecordedInputs moment = CurrentCall.moment();

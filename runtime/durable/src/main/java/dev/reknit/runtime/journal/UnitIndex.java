@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes the atomic units of a journal that have other participants: those decided here, whose outcome others may ask
- * for, and those prepared here and decided elsewhere. Thread-safe.
+ * Indexes the atomic units of a journal that have other participants. These are the units decided in this store, whose
+ * outcome other stores may ask for, and the units prepared in this store and decided elsewhere. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -19,7 +19,10 @@ public final class UnitIndex {
     private final Map<UUID, Decided> decided = new ConcurrentHashMap<>();
     private final Map<UUID, UnitRecord> prepared = new ConcurrentHashMap<>();
 
-    /** The committed units that were decided elsewhere, by decider; null once they were taken. */
+    /**
+     * The committed units that were decided elsewhere, by deciding store; null after {@code takeFinished} has returned
+     * them.
+     */
     private @Nullable Map<String, List<UUID>> finished = new HashMap<>();
 
     /** The position of the last record with the outcome of a prepared unit; 0 if there is none. */
@@ -61,7 +64,7 @@ public final class UnitIndex {
         return decided.containsKey(id);
     }
 
-    /** Returns the decisions before a position that others may ask for. */
+    /** Returns the decisions before a position that other participants may still ask for. */
     public List<Decided> decidedBefore(long position) {
         return decided.values().stream()
                 .filter(each -> each.position() < position)
@@ -78,7 +81,10 @@ public final class UnitIndex {
         return List.copyOf(prepared.values());
     }
 
-    /** Returns whether this store will never ask for the outcome of a unit, because it has that durably. */
+    /**
+     * Returns whether this store will never ask for the outcome of a unit, because it has recorded that outcome
+     * durably.
+     */
     public boolean isSettled(UUID id, long durable) {
         return !prepared.containsKey(id) && lastEnd <= durable;
     }

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A record of {@link RecordType#UNIT}: the outcome of an atomic unit. The checkpoints of its objects precede it, and
- * count only if such a record commits them.
+ * A record of {@link RecordType#UNIT}: the outcome of an atomic unit. The checkpoints of the unit's objects precede
+ * this record, and take effect only if such a record commits them.
  *
  * @param id identifies the unit; 0 if it has only one store
  * @param millis the time, in ms since 1970-01-01T00:00Z
  * @param method the atomic method
- * @param stores the other participants if it was decided here; otherwise the decider
- * @param parts the checkpoints of its objects in this store
- * @param removed the numbers of those among them that it removes
+ * @param stores the other participants if the unit was decided here; otherwise the deciding store
+ * @param parts the checkpoints of the unit's objects in this store
+ * @param removed the numbers of the objects in {@code parts} that the unit removes
  * @hidden Internal; not part of the API.
  */
 public record UnitRecord(

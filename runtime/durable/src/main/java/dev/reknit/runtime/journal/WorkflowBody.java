@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 public final class WorkflowBody {
     private static final ThreadLocal<Boolean> ACTIVE = ThreadLocal.withInitial(() -> false);
 
-    /** Spares applications without workflows the lookup. A thread needs to see only its own write. */
+    /**
+     * Lets applications without workflows skip the thread-local lookup. Not volatile, since a thread needs to see only
+     * its own write.
+     */
     private static boolean used;
 
     private WorkflowBody() {}
@@ -29,7 +32,10 @@ public final class WorkflowBody {
         return seed.array();
     }
 
-    /** Fixes the time and randomness of this thread, and returns the task that ends this. */
+    /**
+     * Fixes the time and randomness of this thread, and marks it as being in a workflow body. Returns a task that
+     * undoes both.
+     */
     public static Runnable enter(long millis, byte[] seed, int position) {
         ByteBuffer bytes = ByteBuffer.wrap(seed.clone());
         long numbers = new java.util.SplittableRandom(bytes.getLong() + position).nextLong();
@@ -56,7 +62,7 @@ public final class WorkflowBody {
         return used && ACTIVE.get();
     }
 
-    /** Rejects a durable change that each replay would repeat. */
+    /** Rejects a durable call from the body of a workflow, since each replay of the body would repeat its changes. */
     public static void refuse(CheckpointGate method) {
         if (isActive()) {
             throw new RefusedCallException(

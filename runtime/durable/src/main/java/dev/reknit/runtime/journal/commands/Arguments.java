@@ -62,7 +62,7 @@ public final class Arguments {
         return encoding.bytes();
     }
 
-    /** Writes that entry and the arguments. */
+    /** Writes the entry of the last call, followed by its arguments. */
     public void writeTo(ByteBuffer to, @Nullable UuidSecret secret, Identities identities) {
         byte[] bytes = encoding.bytes();
         if (secret == null && identities.isEmpty()) {

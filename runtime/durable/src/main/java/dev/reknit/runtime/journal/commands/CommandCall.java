@@ -30,7 +30,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
 
     private final @Nullable UndoLog log;
 
-    /** Null, as is the journal, for a call that writes no entry of its own. */
+    /** The owner and the journal are null for a call that writes no entry of its own. */
     private final @Nullable JournalOwner owner;
 
     private final @Nullable Journal journal;
@@ -53,7 +53,9 @@ public final class CommandCall extends JournalGate.JournaledCall {
      */
     private List<Object> given = List.of();
 
-    /** The position to wait for: that of the entry, or of its abort record; 0 before either is appended. */
+    /**
+     * The position to wait for: the position of the call's entry or of its abort record; 0 before either is appended.
+     */
     private long position;
 
     /** Where the call's changes begin in the undo log; -1 before its body runs. */
@@ -121,7 +123,10 @@ public final class CommandCall extends JournalGate.JournaledCall {
         return call;
     }
 
-    /** A scope belongs to one thread, so a call with the same scope saves the thread-local lookup. */
+    /**
+     * Returns this thread's current call. A scope belongs to one thread, so the thread-local lookup is skipped if the
+     * last call had the same scope.
+     */
     private static CurrentCall currentCall(@Nullable CommandCall last, Scope scope) {
         return last != null && last.scope() == scope ? Objects.requireNonNull(last.current) : CurrentCall.ofThread();
     }
@@ -133,7 +138,10 @@ public final class CommandCall extends JournalGate.JournaledCall {
         return call;
     }
 
-    /** Stores only the references that differ: each costs a fence with most collectors. */
+    /**
+     * Resets this instance for another call. Only references that differ are stored, since each store costs a memory
+     * fence with most garbage collectors.
+     */
     private void reset(JournaledMethod called, @Nullable RecordedInputs now, int from) {
         if (method != called) {
             method = called;
@@ -283,7 +291,10 @@ public final class CommandCall extends JournalGate.JournaledCall {
         }
     }
 
-    /** Returns null if another thread has written to the state meanwhile, since a replay will lack that write. */
+    /**
+     * Returns the hash of the written values, or null if another thread has written to the state meanwhile, since a
+     * replay will lack that write.
+     */
     private @Nullable WrittenHash comparable() {
         if (values != null && moment != null && Objects.requireNonNull(owner).isChangedOutside()) {
             values.end();
@@ -305,14 +316,14 @@ public final class CommandCall extends JournalGate.JournaledCall {
     }
 
     /**
-     * Voids a call that has returned, because an enclosing one is rolled back. That one ends only when the abort record
-     * is durable.
+     * Voids a call that has returned, because an enclosing call is rolled back. The enclosing call ends only when the
+     * abort record is durable.
      */
     private void abort(Journal journal) {
         try {
             position = journal.abort(position);
         } catch (StoreException ended) {
-            return; // The store has reported that, and rejects every call from now on.
+            return; // The store has already reported the failure, and rejects every call from now on.
         }
         long aborted = position;
         Durability durability = Objects.requireNonNull(method).durability();
@@ -323,7 +334,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         try {
             journal.log().await(position, durability);
         } catch (StoreException ended) {
-            // As above.
+            // The store has already reported the failure.
         }
     }
 

@@ -8,20 +8,24 @@ import org.jspecify.annotations.Nullable;
 public final class CurrentCall {
     private static final ThreadLocal<CurrentCall> THREADS = ThreadLocal.withInitial(CurrentCall::new);
 
-    /** Whether this process has ever run a command. A thread needs to see only its own write. */
+    /** Whether this process has ever run a command. Not volatile, since a thread needs to see only its own write. */
     private static boolean used;
 
     private @Nullable Journal journal;
 
     /**
-     * Null for the inputs that the journal reuses for all its calls, because storing a reference costs a fence with G1.
+     * The inputs of the call. Null if they are the instance that the journal reuses for all its calls, because storing
+     * a reference costs a memory fence with G1.
      */
     private @Nullable RecordedInputs moment;
 
     /** The inputs of a call that all replicas make, which need not be journaled; null if there is none. */
     private @Nullable RecordedInputs shared;
 
-    /** The journal of the standby that makes that call, and appends nothing; null while the primary makes it. */
+    /**
+     * The journal of the standby that is executing the replicated call, to which nothing is appended; null while the
+     * primary executes the call.
+     */
     private @Nullable Journal follower;
 
     private CurrentCall() {}
@@ -30,7 +34,7 @@ public final class CurrentCall {
         return THREADS.get();
     }
 
-    /** Returns the time and randomness of this thread's call; null if it is in none that records them. */
+    /** Returns the time and randomness of this thread's call; null if the thread is not in a call that records them. */
     public static @Nullable RecordedInputs moment() {
         return used ? THREADS.get().inputs() : null;
     }

@@ -16,8 +16,8 @@ public final class Done {
     private final Digests digests = new Digests();
 
     /**
-     * The hash of all calls including this one: of the old values that they replaced in fields and arrays, and of their
-     * results.
+     * The hash of the results of all calls up to and including this one, and of the old values that they replaced in
+     * fields and arrays.
      */
     private long replaced;
 
@@ -71,8 +71,9 @@ public final class Done {
     }
 
     /**
-     * Returns the hash of the calls up to this one. The hash of the new values is XORed into the upper bits of that of
-     * the old ones, so a replay can separate the two. In entries of earlier releases it counts as unknown.
+     * Returns the hash of the calls up to and including this one. The hash of the new values is XORed into the upper
+     * bits of the hash of the old values, so a replay can separate the two. In entries of earlier releases, the hash of
+     * the new values counts as unknown.
      */
     public long after() {
         return replaced ^ written << WRITTEN_FROM;
@@ -98,7 +99,7 @@ public final class Done {
         return replacedSame && first.collections() == collections && !wroteOther;
     }
 
-    /** Returns whether {@link #isAs} would have detected any difference. It cannot for copied objects. */
+    /** Returns whether {@link #isAs} would have detected any difference. It cannot do so if the call copied objects. */
     boolean isComparedWhole(Entry first) {
         return whole
                 && first.collections() != 0

@@ -63,8 +63,8 @@ public record EntryInvoker(
     }
 
     /**
-     * Returns false for {@code arg0}, {@code arg1} and so on, which a class has that was compiled without parameter
-     * names.
+     * Returns whether the parameters have real names, rather than the {@code arg0}, {@code arg1} and so on of a class
+     * that was compiled without parameter names.
      */
     private static boolean hasNames(List<String> parameters) {
         for (int i = 0; i < parameters.size(); i++) {

@@ -9,10 +9,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time and randomness of a journaled call. Its entry records them, so a replay gets the same. Time stands still
- * during the call, but {@link #nanoTime} advances by a microsecond with each reading, so that waiting loops end. Random
- * numbers come from the entry's seed. UUIDs come from a {@link UuidSecret}, which is generated only when the call asks
- * for one. Not thread-safe.
+ * The time and randomness of a journaled call. The call's entry records them, so a replay gets the same values. Time
+ * stands still during the call, but {@link #nanoTime} advances by a microsecond with each reading, so that waiting
+ * loops end. Random numbers come from the entry's seed. UUIDs come from a {@link UuidSecret}, which is generated only
+ * when the call asks for a UUID. Not thread-safe.
  */
 public final class RecordedInputs {
     private static final long STEP_NANOS = TimeUnit.MICROSECONDS.toNanos(1);
@@ -31,22 +31,28 @@ public final class RecordedInputs {
     private boolean timeRead;
     private long seed;
 
-    /** Null until the call reads it, unless it was recorded. */
+    /** The time zone and locales. Null until the call reads them, unless they were recorded. */
     private @Nullable Region region;
 
-    /** The inputs that these repeat, and that must record a reading of the region; null if there are none. */
+    /**
+     * The original inputs that this instance repeats, which must record any reading of the region; null if this
+     * instance is not a repetition.
+     */
     private @Nullable RecordedInputs first;
 
     private long readings;
     private @Nullable RandomGenerator numbers;
     private long seeds;
 
-    /** The inputs of the enclosing call, from whose secret this one's is derived; null if there is none. */
+    /**
+     * The inputs of the enclosing call, from whose secret this call's secret is derived; null if there is no enclosing
+     * call.
+     */
     private @Nullable RecordedInputs outer;
 
     private long indexInOuter;
 
-    /** Whether these are the inputs of a new, outermost call. Only those may generate a secret. */
+    /** Whether these are the inputs of a new, outermost call. Only such inputs may generate a secret. */
     private boolean original;
 
     private @Nullable UuidSecret secret;
@@ -123,7 +129,7 @@ public final class RecordedInputs {
 
     /**
      * Returns the time by {@link System#nanoTime}. Unless the call has read that clock, the value is derived from the
-     * milliseconds, since a reading costs more than all else here.
+     * milliseconds, since reading the clock costs more than the rest of this class's work.
      */
     public long nanos() {
         return hasNanos ? nanos : START_NANOS + TimeUnit.MILLISECONDS.toNanos(millis - START_MILLIS);

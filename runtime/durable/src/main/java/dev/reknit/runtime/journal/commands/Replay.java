@@ -43,7 +43,7 @@ public final class Replay implements RecordReader {
     private final LongFunction<@Nullable Object> objects;
     private CallDecoding arguments;
 
-    /** By the method numbers of the last declaration. */
+    /** The invokers, indexed by the method numbers of the last declaration. */
     private final List<EntryInvoker> runners = new ArrayList<>();
 
     private byte[] bytes = new byte[1024];
@@ -57,7 +57,7 @@ public final class Replay implements RecordReader {
     /** The methods that have diverged. */
     private final Set<String> divergedMethods = new HashSet<>();
 
-    /** The methods of which a call could be compared only in part. */
+    /** The methods for which a call could be compared only in part. */
     private final Set<JournaledMethod> uncompared = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
     private long lastRun;
@@ -112,7 +112,10 @@ public final class Replay implements RecordReader {
         }
     }
 
-    /** The methods replace the earlier ones. The classes either do so too, or are added to the earlier ones. */
+    /**
+     * Applies a declaration. Its methods replace the methods declared earlier. Its classes either replace the earlier
+     * classes, or are added to them.
+     */
     private void declared(Declaration declaration, byte[] classes) {
         runners.clear();
         for (DeclaredMethod each : declaration.methods()) {
@@ -147,11 +150,11 @@ public final class Replay implements RecordReader {
         listener.progress(++done);
     }
 
-    /** Checks that the replay so far has led to the state that the original call met. */
+    /** Checks that the replay so far has produced the state that the original call started from. */
     private void checkBefore(long position, Entry entry) {
         boolean same = entry.before() == journal.hash();
         if (!same && isDeclared && logged.hasAbortedBetween(Math.max(after, lastRun), position)) {
-            // The original ran after a call that an enclosing call on another object rolled back later.
+            // The original call ran after a call that was later rolled back by an enclosing call on another object.
             journal.hash(entry.before());
             same = true;
         }
@@ -266,8 +269,8 @@ public final class Replay implements RecordReader {
     }
 
     /**
-     * For an entry of the first format, later records show that the call returned: a failure would have left an abort
-     * record.
+     * Creates the exception for a replayed call that threw. For an entry of the first format, later records show that
+     * the original call returned, since a failure would have left an abort record.
      */
     private ReplayException threw(long position, Entry entry, JournaledMethod method, Throwable failure) {
         boolean returned = entry.returned() || position < logged.last() || journal.hasEndedWellAfter(position);

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A decoded record of a journal. Recovery, compaction, restores and the tools all read records through this type.
  *
- * <p>A record is a view: it shares the bytes that it was read from, and is valid only as long as those are, which is
- * usually until the {@link RecordReader} returns. Fields that are costly to decode are decoded on request.
+ * <p>A record is a view: it shares the bytes that it was read from, and is valid only as long as those bytes are valid,
+ * which is usually until the {@link RecordReader} returns. Fields that are costly to decode are decoded on request.
  */
 public sealed interface JournalRecord {
     /** Decodes a record. Neither this method nor the record changes the position of the buffer. */
@@ -139,7 +139,10 @@ public sealed interface JournalRecord {
             return longAt(HASH_BEFORE);
         }
 
-        /** Returns the same hash with this call included, if that was known when it was logged. */
+        /**
+         * Returns the hash of the effects of the calls up to and including this call, if that hash was known when the
+         * call was logged.
+         */
         public long hashAfter() {
             return longAt(hasReturned ? HASH_AFTER : HASH_BEFORE);
         }
@@ -154,7 +157,9 @@ public sealed interface JournalRecord {
             return hasSecret() ? data.slice(data.position() + fixedBytes(), RecordType.SECRET_BYTES) : null;
         }
 
-        /** Returns the arguments. In a call that has returned, their references into the state precede them. */
+        /**
+         * Returns the arguments. For a call that has returned, they are preceded by their references into the state.
+         */
         public ByteBuffer arguments() {
             return data.duplicate()
                     .position(data.position() + fixedBytes() + (hasSecret() ? RecordType.SECRET_BYTES : 0));
@@ -232,7 +237,9 @@ public sealed interface JournalRecord {
         }
     }
 
-    /** The checkpoint files of some objects, or their tombstones. The layer that writes those files decodes it. */
+    /**
+     * A list of the checkpoint files or tombstones of some objects. It is decoded by the layer that writes those files.
+     */
     record Directory(long position, ByteBuffer data) implements JournalRecord {}
 
     /**
@@ -259,7 +266,10 @@ public sealed interface JournalRecord {
     record Erasure(long position, Map<Long, Long> tombstones) implements JournalRecord {
         private static final int TYPE = 13;
 
-        /** Replaces the object number, which is read by releases that do not know this record type. */
+        /**
+         * Written in place of an object number, because releases that do not know this record type read an object
+         * number here.
+         */
         private static final long NO_OBJECT = -1;
 
         private static Erasure read(long position, ByteBuffer from) {
@@ -270,7 +280,7 @@ public sealed interface JournalRecord {
             return new Erasure(position, tombstones);
         }
 
-        /** Appends the trace of one object, and returns its position. */
+        /** Appends an erasure record for one object, and returns its position. */
         public static long append(Store store, Collection<Long> numbers, long tombstone) {
             return store.append(
                     TYPE,
@@ -283,7 +293,7 @@ public sealed interface JournalRecord {
         }
     }
 
-    /** A record that says nothing about objects: of another part of the runtime, or of a later version. */
+    /** A record that does not concern objects. It was written by another part of the runtime, or by a later version. */
     record Other(long position, int type) implements JournalRecord {}
 
     private static byte[] bytes(ByteBuffer data) {
