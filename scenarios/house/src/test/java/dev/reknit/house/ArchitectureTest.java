@@ -365,7 +365,7 @@ class ArchitectureTest {
         arrows.put("state.marked.bytebuddy", Set.of("state"));
         arrows.put("state.tracked.bytebuddy", Set.of("state"));
         arrows.put("store", Set.of("", "config", "event", "lock", "time"));
-        arrows.put("store.internal", Set.of("", "store"));
+        arrows.put("store.internal", Set.of("", "event", "store"));
         arrows.put("backup", Set.of("", "event", "store", "store.internal", "time"));
         arrows.put("encoding", Set.of("", "state", "state.collections"));
         arrows.put("quorum", Set.of("", "config", "event", "lock", "metrics", "store", "time"));

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The serializers of the JDK's mutable collections. One that has a tracked subclass is restored as that subclass. */
 final class MutableCollections {
-    private static final String TRACKED = "dev.reknit.runtime.state.collections.Tracked";
+    private static final String TRACKED = "dev.reknit.runtime.state.collections.";
     private static final String COMPARATOR = "=comparator Ljava/util/Comparator;";
 
     private MutableCollections() {}
@@ -34,18 +34,18 @@ final class MutableCollections {
     /** Creates the serializer for a stored name or a class name; null if it is none of these collections. */
     static @Nullable Serializer create(String name) {
         return switch (name) {
-            case "java.util.ArrayList", TRACKED + "ArrayList" ->
+            case "java.util.ArrayList", TRACKED + "TrackedArrayList" ->
                 list("java.util.ArrayList", TrackedArrayList.class, TrackedArrayList::new);
-            case "java.util.LinkedList", TRACKED + "LinkedList" ->
+            case "java.util.LinkedList", TRACKED + "TrackedLinkedList" ->
                 list("java.util.LinkedList", TrackedLinkedList.class, any -> new TrackedLinkedList<>());
-            case "java.util.ArrayDeque", TRACKED + "ArrayDeque" ->
+            case "java.util.ArrayDeque", TRACKED + "TrackedArrayDeque" ->
                 list("java.util.ArrayDeque", TrackedArrayDeque.class, TrackedArrayDeque::new);
-            case "java.util.concurrent.ConcurrentLinkedQueue", TRACKED + "ConcurrentLinkedQueue" ->
+            case "java.util.concurrent.ConcurrentLinkedQueue", TRACKED + "TrackedConcurrentLinkedQueue" ->
                 list(
                         "java.util.concurrent.ConcurrentLinkedQueue",
                         TrackedConcurrentLinkedQueue.class,
                         any -> new TrackedConcurrentLinkedQueue<>());
-            case "java.util.concurrent.CopyOnWriteArrayList", TRACKED + "CopyOnWriteArrayList" ->
+            case "java.util.concurrent.CopyOnWriteArrayList", TRACKED + "TrackedCopyOnWriteArrayList" ->
                 list(
                         "java.util.concurrent.CopyOnWriteArrayList",
                         TrackedCopyOnWriteArrayList.class,
@@ -57,22 +57,22 @@ final class MutableCollections {
                         "java.util.concurrent.ConcurrentLinkedDeque",
                         java.util.concurrent.ConcurrentLinkedDeque.class,
                         any -> new java.util.concurrent.ConcurrentLinkedDeque<>());
-            case "java.util.HashSet", TRACKED + "HashSet" ->
+            case "java.util.HashSet", TRACKED + "TrackedHashSet" ->
                 set(
                         "java.util.HashSet",
                         TrackedHashSet.class,
                         size -> size == 0 ? new TrackedHashSet<>() : new TrackedHashSet<>(TableLength.capacity(size)));
-            case "java.util.concurrent.CopyOnWriteArraySet", TRACKED + "CopyOnWriteArraySet" ->
+            case "java.util.concurrent.CopyOnWriteArraySet", TRACKED + "TrackedCopyOnWriteArraySet" ->
                 set(
                         "java.util.concurrent.CopyOnWriteArraySet",
                         TrackedCopyOnWriteArraySet.class,
                         any -> new TrackedCopyOnWriteArraySet<>());
-            case "java.util.HashMap", TRACKED + "HashMap" ->
+            case "java.util.HashMap", TRACKED + "TrackedHashMap" ->
                 map(
                         "java.util.HashMap",
                         TrackedHashMap.class,
                         size -> size == 0 ? new TrackedHashMap<>() : new TrackedHashMap<>(TableLength.capacity(size)));
-            case "java.util.concurrent.ConcurrentHashMap", TRACKED + "ConcurrentHashMap" ->
+            case "java.util.concurrent.ConcurrentHashMap", TRACKED + "TrackedConcurrentHashMap" ->
                 map(
                         "java.util.concurrent.ConcurrentHashMap",
                         TrackedConcurrentHashMap.class,
@@ -84,21 +84,21 @@ final class MutableCollections {
                         size -> new java.util.Hashtable<>(TableLength.capacity(size)));
             case "java.util.IdentityHashMap" ->
                 map("java.util.IdentityHashMap", java.util.IdentityHashMap.class, java.util.IdentityHashMap::new);
-            case "java.util.TreeMap", TRACKED + "TreeMap" ->
+            case "java.util.TreeMap", TRACKED + "TrackedTreeMap" ->
                 sortedMap("java.util.TreeMap", TrackedTreeMap.class, TrackedTreeMap::new);
             case "java.util.concurrent.ConcurrentSkipListMap" ->
                 sortedMap(
                         "java.util.concurrent.ConcurrentSkipListMap",
                         java.util.concurrent.ConcurrentSkipListMap.class,
                         java.util.concurrent.ConcurrentSkipListMap::new);
-            case "java.util.TreeSet", TRACKED + "TreeSet" ->
+            case "java.util.TreeSet", TRACKED + "TrackedTreeSet" ->
                 sortedSet("java.util.TreeSet", TrackedTreeSet.class, TrackedTreeSet::new);
             case "java.util.concurrent.ConcurrentSkipListSet" ->
                 sortedSet(
                         "java.util.concurrent.ConcurrentSkipListSet",
                         java.util.concurrent.ConcurrentSkipListSet.class,
                         java.util.concurrent.ConcurrentSkipListSet::new);
-            case "java.util.PriorityQueue", TRACKED + "PriorityQueue" ->
+            case "java.util.PriorityQueue", TRACKED + "TrackedPriorityQueue" ->
                 ElementsSerializer.of(
                         TrackedPriorityQueue.class,
                         "java.util.PriorityQueue",

@@ -1,5 +1,5 @@
 /**
- * The interface of savable classes, in a package whose name makes Spring ignore it. See
+ * The interface of savable classes, in a package whose name makes Spring ignore it. Start reading at
  * {@link dev.reknit.runtime.encoding.bytebuddy.MockAccess}.
  */
 @NullMarked
