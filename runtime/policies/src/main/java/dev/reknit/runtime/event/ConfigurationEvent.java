@@ -29,10 +29,10 @@ public sealed interface ConfigurationEvent extends Event {
     }
 
     /**
-     * A configuration file could not be read or parsed. For the one in the working directory, the previous values
-     * remain.
+     * A configuration file could not be read or parsed. If it is the file in the working directory, its previous values
+     * remain in effect.
      *
-     * @param reason why
+     * @param reason why the file could not be read or parsed
      */
     record Unreadable(String file, String reason) implements ConfigurationEvent {
         @Override
@@ -83,9 +83,9 @@ public sealed interface ConfigurationEvent extends Event {
     }
 
     /**
-     * A key is set that has no effect.
+     * A configuration key is set but has no effect.
      *
-     * @param loader the class loader that its class was looked for in
+     * @param loader the class loader that was searched for the class named in the key
      * @param reason the key, its value, where it was set, why it has no effect, and what may have been meant
      */
     record Unmatched(@Nullable ClassLoader loader, String reason) implements ConfigurationEvent {

@@ -18,7 +18,10 @@ public final class ErrorStream implements Listener {
 
     private static final int MAX_LINES_PER_CODE = 1_000;
 
-    /** Stored as strings, because a class would retain the class loader of a stopped application. */
+    /**
+     * The sites already reported for each code. They are stored as strings, because a reference to a class would retain
+     * the class loader of a stopped application.
+     */
     private final Map<String, Set<String>> writtenByCode = new ConcurrentHashMap<>();
 
     private final Consumer<Event> printer;

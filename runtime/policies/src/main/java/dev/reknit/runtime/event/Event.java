@@ -50,10 +50,13 @@ public sealed interface Event
         return null;
     }
 
-    /** Passes on the values, without the code. {@link Events#values} collects both in a map. */
+    /**
+     * Passes the event's values, but not its code, to the given receiver. {@link Events#values} collects both the code
+     * and the values in a map.
+     */
     void fields(Fields to);
 
-    /** The class loader of the code it happened in; null for the bootstrap loader. */
+    /** Returns the class loader of the code in which the event occurred, or null for the bootstrap loader. */
     @Nullable
     ClassLoader loader();
 
@@ -119,12 +122,12 @@ public sealed interface Event
     }
 
     /**
-     * An attempt failed, or its result was not accepted, and another will be made.
+     * An attempt failed, or its result was not accepted, and another attempt will be made.
      *
      * @param attempt the number of the attempt, from 1
-     * @param maxAttempts how many there may be; 0 for no limit
-     * @param delayNanos the wait before the next, in nanoseconds
-     * @param failure what it threw; null for a result that was not accepted
+     * @param maxAttempts the maximum number of attempts; 0 for no limit
+     * @param delayNanos the wait before the next attempt, in nanoseconds
+     * @param failure the exception that the attempt threw; null for a result that was not accepted
      */
     record AttemptFailed(
             Site site,
@@ -278,10 +281,10 @@ public sealed interface Event
     }
 
     /**
-     * A call copies a large collection, each time, since it does not log its own changes.
+     * A large collection is copied on every call, because the collection does not log its own changes.
      *
-     * @param part where it is in the state
-     * @param elements how many it has
+     * @param part the location of the collection in the state
+     * @param elements the number of elements in the collection
      */
     record StateCopied(Site site, String part, int elements) implements AtSite {
         @Override
@@ -451,9 +454,9 @@ public sealed interface Event
     }
 
     /**
-     * A rule selected no method, or another rule won over it.
+     * A rule selected no method, or another rule took precedence over it.
      *
-     * @param rule its file and line
+     * @param rule the file and line of the rule
      * @param reason the reason and the fix
      */
     record RuleWithoutEffect(@Nullable ClassLoader loader, String rule, String reason) implements Event {
@@ -513,10 +516,11 @@ public sealed interface Event
     }
 
     /**
-     * A class has created guards with many names. Each name retains its state and meters until the class is unloaded.
+     * A class has created guards with many different names. The state and meters of each name are retained until the
+     * class is unloaded.
      *
-     * @param site the latest of them
-     * @param guards how many names there are
+     * @param site the most recently created guard
+     * @param guards the number of names
      */
     record ManyGuards(Site site, int guards) implements AtSite {
         @Override
@@ -533,10 +537,10 @@ public sealed interface Event
     }
 
     /**
-     * The configuration of a method is invalid. The method keeps its current plan, or else uses its annotations as
-     * written.
+     * The configuration of a method is invalid. The method keeps its current plan or, if it has none, uses its
+     * annotations as written.
      *
-     * @param failure why; names what is set, and where
+     * @param failure the error, which names the invalid setting and where it was set
      */
     record PlanRejected(Site site, Throwable failure) implements AtSite {
         @Override
@@ -552,9 +556,9 @@ public sealed interface Event
     }
 
     /**
-     * An attempt takes long, and a second one was started beside it.
+     * An attempt is slow, so a second attempt was started concurrently.
      *
-     * @param waitedNanos how long the attempt had taken, in nanoseconds
+     * @param waitedNanos how long the first attempt had been running, in nanoseconds
      */
     record HedgeStarted(Site site, long waitedNanos) implements AtSite {
         @Override
@@ -569,7 +573,7 @@ public sealed interface Event
         }
     }
 
-    /** The second attempt of a call gave its result. */
+    /** The second attempt of a hedged call supplied the result of the call. */
     record HedgeWon(Site site) implements AtSite {
         @Override
         public Kind kind() {
@@ -608,9 +612,9 @@ public sealed interface Event
     /**
      * A circuit breaker changed its state.
      *
-     * @param site the method that it guards; of several that share it, one
-     * @param breaker its identity: the method, with the key if it has one, or a name
-     * @param reason why, such as {@code 10 of 20 calls failed}
+     * @param site the guarded method; if several methods share the breaker, one of them
+     * @param breaker the identity of the breaker: either a name, or the method and its key, if any
+     * @param reason why the state changed, such as {@code 10 of 20 calls failed}
      */
     record CircuitBreakerChanged(Site site, String breaker, BreakerState from, BreakerState to, String reason)
             implements AtSite {
@@ -634,7 +638,7 @@ public sealed interface Event
     }
 
     /**
-     * Methods share state by a name, and have different settings for it; the latest apply.
+     * Methods that share named state have different settings for that state. The latest settings apply.
      *
      * @param site the method whose settings apply now
      * @param policy the simple name of the annotation

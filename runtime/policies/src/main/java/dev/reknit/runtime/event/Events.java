@@ -18,7 +18,7 @@ public final class Events {
         return values;
     }
 
-    /** Passes on the name of the code, then the values of an event. */
+    /** Passes the name of an event's code, and then the event's values, to the given receiver. */
     public static void fields(Event event, Fields to) {
         boolean[] taken = {false};
         if (event instanceof ExtensionEvent) {

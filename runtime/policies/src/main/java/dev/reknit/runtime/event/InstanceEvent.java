@@ -85,10 +85,10 @@ public sealed interface InstanceEvent extends Event {
     }
 
     /**
-     * Probes say that an instance is down. It gets no calls as long as another is up.
+     * Probes report that an instance is down. The instance receives no calls as long as another instance is up.
      *
      * @param instance the instance
-     * @param reason how the last probe failed, or how unusual its silence is
+     * @param reason how the last probe failed, or how unusual it is for the instance not to respond for this long
      */
     record Down(Site site, String instance, String reason) implements InstanceEvent {
         @Override

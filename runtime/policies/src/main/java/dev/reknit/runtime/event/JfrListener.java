@@ -10,7 +10,7 @@ import jdk.jfr.FlightRecorder;
  * @hidden Internal; not part of the API.
  */
 public final class JfrListener implements OccurrenceListener {
-    /** Whether this Java has no flight recorder; found out by the first event. */
+    /** Whether this JVM lacks a flight recorder. This is detected on the first event. */
     private volatile boolean missing;
 
     /** Creates a listener. */

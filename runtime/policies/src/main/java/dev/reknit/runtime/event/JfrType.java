@@ -63,7 +63,10 @@ final class JfrType {
         factory = EventFactory.create(describe(type), descriptors);
     }
 
-    /** Field names must be unique, and an application's record may have a component named {@code code}. */
+    /**
+     * Returns the name of the field that holds the event code. Field names must be unique, and an application's record
+     * may already have a component named {@code code}.
+     */
     private String codeField() {
         return fields.stream().anyMatch(each -> each.descriptor().getName().equals("code")) ? "eventCode" : "code";
     }
@@ -134,7 +137,10 @@ final class JfrType {
         return group + type.getSimpleName();
     }
 
-    /** Returns the kind with the record's name; empty for a record that has several other kinds. */
+    /**
+     * Returns the kind that has the same name as the record, or an empty result if the record maps to several
+     * differently named kinds.
+     */
     static Optional<Kind> kind(Class<?> type) {
         String name = name(type).replaceAll("(?<=.)([A-Z])", "_$1").toUpperCase(Locale.ROOT);
         return Arrays.stream(Kind.values())
@@ -142,7 +148,7 @@ final class JfrType {
                 .findFirst();
     }
 
-    /** {@code maxAttempts} as {@code Max attempts}. */
+    /** Converts a field name to a label, such as {@code maxAttempts} to {@code Max attempts}. */
     private static String label(String name) {
         String words = name.replaceAll("(?<=[a-z])([A-Z])", " $1").toLowerCase(Locale.ROOT);
         return Character.toUpperCase(words.charAt(0)) + words.substring(1);

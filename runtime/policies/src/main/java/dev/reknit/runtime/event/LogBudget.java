@@ -4,12 +4,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The rate limit of one source of log lines: a token bucket of ten, refilled by one per second. The time is an
- * argument. Thread-safe.
+ * The rate limit of one source of log lines: a bucket of ten tokens, refilled by one token per second. Callers pass in
+ * the current time. Thread-safe.
  *
  * <p>It uses the virtual scheduling form of the generic cell rate algorithm (ITU-T I.371, annex A), which stores the
- * time at which the bucket would be full. A suppressed line, of which an outage has many, therefore takes no lock and
- * writes only its count.
+ * time at which the bucket would be full. Suppressing a line, which happens often during an outage, therefore takes no
+ * lock and only updates a counter.
  */
 final class LogBudget {
     static final int BURST = 10;

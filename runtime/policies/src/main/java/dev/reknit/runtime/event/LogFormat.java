@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes and reads {@code name=value} pairs, each preceded by a space. */
 final class LogFormat {
-    /** A holder, so that writing a line compiles no pattern. */
+    /** Holds the patterns in a lazily initialized class, so that writing a line does not compile them. */
     private static final class Patterns {
         /** Possessive quantifiers keep the matcher from recursing on long values. */
         static final Pattern TYPED_PAIR = Pattern.compile(" (\\w+)=(?:(-?\\d+)|\"((?:[^\"\\\\]++|\\\\.)*+)\")");

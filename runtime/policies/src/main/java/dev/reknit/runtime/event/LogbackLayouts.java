@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects Logback layouts that print key-value pairs as text, and so would repeat those in the message: the default
- * layout, and patterns with {@code %kvp}. It uses reflection, so that the runtime does not depend on Logback.
+ * Detects Logback layouts that print key-value pairs as text, which would duplicate the pairs that the message already
+ * contains. These are the default layout and patterns with {@code %kvp}. Uses reflection, so that the runtime does not
+ * depend on Logback.
  */
 final class LogbackLayouts {
     private static final String LOGBACK = "ch.qos.logback.classic.";

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * An event that consists of a {@link Condition} and its values. Create one with {@link Condition#with}.
  *
- * <p>Some records, such as {@link StoreEvent.Noticed}, report many conditions through one string component. Another
- * component would break record patterns, and another record would bypass their listeners. Their string is therefore the
- * {@link #text} of a notice, from which {@link #codeIn} and {@link #fieldsIn} read the code and the values. They remain
- * plain values: a copy made from the components has the same code.
+ * <p>Some records, such as {@link StoreEvent.Noticed}, report many conditions through one string component. Adding a
+ * component to such a record would break record patterns, and its existing listeners would miss a new record type. The
+ * string component therefore holds the {@link #text} of a notice, from which {@link #codeIn} and {@link #fieldsIn} read
+ * the code and the values. The records remain plain values: a copy made from their components has the same code.
  *
  * @param values the values by field name, in log order
  */
@@ -65,10 +65,10 @@ public record Notice(Condition condition, Map<String, Object> values) implements
     }
 
     /**
-     * Passes on the values in a {@link #text}.
+     * Passes the values contained in a {@link #text} to the given receiver.
      *
-     * @param name the field for the text as a whole: the only field of free text, otherwise an {@linkplain
-     *     Fields#putAlias alias}, unless one of the values has this name
+     * @param name the name of the field that holds the whole text. For free text, this is the only field. Otherwise it
+     *     is passed as an {@linkplain Fields#putAlias alias}, unless one of the values already has this name
      */
     public static void fieldsIn(String text, Condition[] candidates, String name, Fields to) {
         Notice notice = parse(text, candidates);

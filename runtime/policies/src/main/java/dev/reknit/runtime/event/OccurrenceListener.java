@@ -5,7 +5,10 @@ public interface OccurrenceListener extends Listener {
     /** Takes one event, with its time and call. */
     void on(Occurrence occurrence);
 
-    /** Not called by an environment, which knows the time and the call. */
+    /**
+     * Does nothing. An environment never calls this method, because it always supplies the time and the call with the
+     * event.
+     */
     @Override
     default void on(Event event) {}
 }

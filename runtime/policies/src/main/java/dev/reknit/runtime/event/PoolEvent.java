@@ -5,12 +5,12 @@ import org.jspecify.annotations.Nullable;
 /** Events about the pool of a {@link dev.reknit.Redundant} field as a whole. */
 public sealed interface PoolEvent extends Event {
     /**
-     * Instances have joined or left, since the list that they are from has changed.
+     * Instances have joined or left the pool, because the list that supplies them has changed.
      *
      * @param source the list
-     * @param joined the names that are new
-     * @param left the names that are gone
-     * @param instances how many there are now
+     * @param joined the names of the added instances
+     * @param left the names of the removed instances
+     * @param instances the current number of instances
      */
     record Changed(String source, String joined, String left, int instances) implements PoolEvent {
         @Override
@@ -33,10 +33,10 @@ public sealed interface PoolEvent extends Event {
     }
 
     /**
-     * The list that instances are from could not be read again, or was empty.
+     * The list that supplies the instances could not be refreshed, or was empty.
      *
      * @param source the list
-     * @param failure why
+     * @param failure the cause
      */
     record Unread(String source, Throwable failure) implements PoolEvent {
         @Override
@@ -57,11 +57,11 @@ public sealed interface PoolEvent extends Event {
     }
 
     /**
-     * Fewer instances are in use than must be, so ejected ones get calls as well.
+     * Fewer instances are in use than the required minimum, so ejected instances receive calls as well.
      *
      * @param site the field
      * @param instances how many instances there are
-     * @param required the share of them that must be in use, in percent
+     * @param required the percentage of instances that must be in use
      */
     record Panicked(Site site, int instances, int required) implements PoolEvent {
         @Override

@@ -58,10 +58,10 @@ public sealed interface RecoveryEvent extends Event {
     }
 
     /**
-     * The saved state has fields that its classes do not have any more. What they held is kept, and saved again with
-     * the objects.
+     * The saved state contains fields that its classes no longer declare. The values of these fields are retained, and
+     * saved again with the objects.
      *
-     * @param fields each as {@code Class.field}, separated by commas
+     * @param fields the fields, each as {@code Class.field}, separated by commas
      */
     record UnknownFields(String object, String store, String fields) implements RecoveryEvent {
         @Override

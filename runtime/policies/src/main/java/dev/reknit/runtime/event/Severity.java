@@ -4,7 +4,7 @@ package dev.reknit.runtime.event;
 public enum Severity {
     /** Detail for diagnosis. */
     DEBUG,
-    /** Handled; the caller saw nothing of it. */
+    /** The problem was handled without the caller noticing it. */
     INFO,
     /** The caller saw a failure, or redundancy is reduced. */
     WARN,

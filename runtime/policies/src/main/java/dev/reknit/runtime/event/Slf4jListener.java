@@ -28,7 +28,7 @@ public final class Slf4jListener implements Listener {
     private final boolean knowsPairs = StructuredLine.isPossible();
     private final Map<String, Logger> loggers = new ConcurrentHashMap<>();
 
-    /** By the class that owns the site, so that they are collected with it. */
+    /** The log budgets, stored per class that owns the site, so that they are garbage-collected with that class. */
     private final ClassValue<Map<List<Object>, LogBudget>> budgets = new ClassValue<>() {
         @Override
         protected Map<List<Object>, LogBudget> computeValue(Class<?> owner) {
@@ -50,7 +50,7 @@ public final class Slf4jListener implements Listener {
         }
     }
 
-    /** Whether an event would be written if it came now. */
+    /** Returns whether the event would be written if it were published now. */
     public boolean takes(Event event) {
         Logger logger = logger(event.topic());
         return isEnabled(logger, event.severity()) || (dropsAll(logger) && ErrorStream.takes(event));
@@ -94,7 +94,10 @@ public final class Slf4jListener implements Listener {
         }
     }
 
-    /** A logger that was requested during SLF4J's initialization is a substitute for the real one. */
+    /**
+     * Returns whether a logger discards all output. A logger that was requested during SLF4J's initialization is a
+     * substitute for the real logger, so its delegate is checked.
+     */
     static boolean dropsAll(Logger logger) {
         return logger instanceof NOPLogger || (logger instanceof SubstituteLogger early && early.isDelegateNOP());
     }

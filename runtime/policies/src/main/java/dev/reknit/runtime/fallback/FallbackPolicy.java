@@ -76,7 +76,9 @@ final class FallbackPolicy implements Policy {
         return () -> afterKeepingInterrupt(run);
     }
 
-    /** Restores the flag last, so that the fallback can block. */
+    /**
+     * Handles the outcome of the call, and restores the interrupt flag only afterwards, so that the fallback can block.
+     */
     private long afterKeepingInterrupt(Run run) throws Throwable {
         Throwable failure = run.failure();
         boolean passedOn = false;
@@ -141,7 +143,7 @@ final class FallbackPolicy implements Policy {
             run.publish(new FallbackUsed(run.method().site(), answer.name(), failure));
         }
         run.fallback();
-        String unread = run.rewind(); // If this fails, so does a fallback that reads the argument.
+        String unread = run.rewind(); // If rewinding fails, a fallback that reads the argument fails too.
         run.succeed(answer.give(run, failure));
         return Layer.AWAIT;
     }

@@ -115,7 +115,10 @@ final class Fallbacks {
     private record Failed(Method method, @Nullable Object target, List<@Nullable Object> arguments, Throwable failure)
             implements FailedCall {}
 
-    /** Returns the container's instance. It is requested each time, because it may be scoped to a request. */
+    /**
+     * Returns the container's instance of a handler class. The instance is looked up on every call, because it may be
+     * request-scoped.
+     */
     private static @Nullable FallbackHandler<?> bean(Class<? extends FallbackHandler<?>> type) {
         return type.cast(Environment.instances().find(type));
     }

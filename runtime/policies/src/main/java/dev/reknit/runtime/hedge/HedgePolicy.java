@@ -105,7 +105,7 @@ final class HedgePolicy implements Policy {
         return mode != TimeoutMode.DETACH;
     }
 
-    /** Whether the wait depends on how long calls take. */
+    /** Returns whether the hedge delay is derived from observed call latencies. */
     boolean observes() {
         return numbers.quantile() > 0;
     }
@@ -159,7 +159,10 @@ final class HedgePolicy implements Policy {
         }
     }
 
-    /** The admission of asynchronous calls, if they are counted for a budget or timed. The ticket is the start time. */
+    /**
+     * The admission for asynchronous calls that must be counted for a budget or timed. The ticket is the start time of
+     * the call.
+     */
     private record Staged(HedgePolicy policy, Clock clock) implements Admission {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {

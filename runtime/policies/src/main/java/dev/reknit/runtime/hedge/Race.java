@@ -27,7 +27,8 @@ final class Race {
     private final long startNanos;
 
     /**
-     * Guarded by this: whether the rival was started, and whether it has won; whether the caller's attempt has ended.
+     * Whether the rival was started, whether the rival has won, and whether the caller's attempt has ended. All three
+     * are guarded by this object's monitor.
      */
     private boolean started;
 
@@ -48,7 +49,9 @@ final class Race {
 
     @Nullable
     Object run() throws Throwable {
-        policy.threads().requireExecutor(); // On the timer's thread, the caller would not see this failure.
+        policy.threads()
+                .requireExecutor(); // Checked here, because the caller would not see a failure that occurs on the
+                                    // timer's thread.
         Cancellable timer = run.environment().scheduler().schedule(policy.delayNanos(), this::startRival);
         Object value = null;
         Throwable failure = null;
@@ -100,7 +103,10 @@ final class Race {
         });
     }
 
-    /** The rival has a result. The lock keeps the interrupt from reaching what the caller does after the race. */
+    /**
+     * Records that the rival has a result, and interrupts the caller's attempt unless it has ended. The lock prevents
+     * the interrupt from hitting code that the caller runs after the race.
+     */
     private synchronized void win() {
         if (!ended) {
             won = true;

@@ -21,7 +21,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
     private final long startNanos;
     private @Nullable Cancellable timer;
 
-    /** Guarded by this, like the two fields below: the rival, once it has started. */
+    /** The rival, once it has started. This field and the two below are guarded by this object's monitor. */
     private @Nullable CompletionStage<?> rival;
 
     private boolean starting;
@@ -86,7 +86,10 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
         begun.whenComplete((value, thrown) -> ended(begun, value, thrown));
     }
 
-    /** The rival could not be started. A failure of the first attempt may have been waiting for it. */
+    /**
+     * Continues with the first attempt alone, after the rival could not be started. If the first attempt has already
+     * failed and was waiting for the rival, its failure completes the race.
+     */
     private void goOnAlone() {
         Outcome waiting;
         synchronized (this) {
@@ -104,7 +107,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
         }
     }
 
-    /** One of the two has ended. */
+    /** Handles the completion of either the first attempt or the rival. */
     private void ended(CompletionStage<?> stage, @Nullable Object value, @Nullable Throwable thrown) {
         stopTimer();
         Outcome own = new Outcome(value, thrown == null ? null : Stages.unwrapped(thrown));
@@ -123,7 +126,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
             earlier = failure;
             failure = earlier == null ? own : earlier;
             if (earlier == null && starting) {
-                return; // the other decides
+                return; // The other attempt decides the outcome.
             }
         }
         if (earlier != null && earlier.failure() != null && own.failure() != null) {

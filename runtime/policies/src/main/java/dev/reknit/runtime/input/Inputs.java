@@ -148,7 +148,7 @@ public final class Inputs {
         }
     }
 
-    /** Bytes in memory; the attempt may have set a mark of its own. */
+    /** An in-memory byte stream. Rewinding allows for a mark that the attempt may have set itself. */
     private record ArrayInput(ByteArrayInputStream given, int left) implements Input {
         @Override
         public boolean rewind() {
@@ -174,7 +174,8 @@ public final class Inputs {
     }
 
     /**
-     * A {@code java.util.stream} stream. Once it was used, it rejects further close handlers, which reveals the use.
+     * A {@code java.util.stream} stream. A stream that has been used rejects new close handlers, which is how its use
+     * is detected.
      */
     private record StreamInput(BaseStream<?, ?> given) implements Input {
         @Override

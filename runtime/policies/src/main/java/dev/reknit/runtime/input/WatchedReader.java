@@ -20,7 +20,7 @@ final class WatchedReader extends FilterReader implements Input {
                 return true;
             }
         } catch (IOException closed) {
-            // The attempt will find out.
+            // Ignored: the attempt will encounter the failure itself.
         }
         return false;
     }

@@ -3,14 +3,19 @@ package dev.reknit.runtime.internal;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The attempts that a thread is within, of calls that expose them. Entering a first attempt allocates nothing. */
+/**
+ * The stack of attempts that a thread is currently executing, for calls that expose their attempts. Entering a first
+ * attempt allocates nothing.
+ */
 public final class AttemptStack {
     /** The first attempt of any call. */
     public static final Entry FIRST = new Entry(1, null);
 
     private static final ThreadLocal<AttemptStack> OF_THREAD = ThreadLocal.withInitial(AttemptStack::new);
 
-    /** Spares applications that never expose an attempt the thread local. */
+    /**
+     * Whether any stack was ever created. Lets applications that never expose an attempt skip the thread-local lookup.
+     */
     private static volatile boolean used;
 
     private @Nullable Entry[] entries = new Entry[4];

@@ -7,19 +7,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A container's declarative transactions, as far as policies depend on them. The rows of a failed attempt must not
- * commit beside those of a retry, an alternate or a fallback. Implementations are thread-safe.
+ * The aspects of a container's declarative transactions that policies depend on. The rows written by a failed attempt
+ * must not be committed together with the rows written by a retry, an alternate or a fallback. Implementations are
+ * thread-safe.
  */
 public interface ContainerTransactions {
     /** The instances of the open containers. */
     List<ContainerTransactions> OPEN = new CopyOnWriteArrayList<>();
 
     /**
-     * Examines a call on the caller's thread.
+     * Determines whether a call joins an existing transaction. Runs on the caller's thread.
      *
      * @param call the container's object for the call; null if a woven method applies its own policies
-     * @return null outside of a transaction. Otherwise a test for the failures that only the owner of that transaction
-     *     can roll back, and that the policies therefore pass on
+     * @return null outside of a transaction. Otherwise a predicate that matches the failures which only the owner of
+     *     the transaction can roll back, and which the policies therefore propagate
      */
     @Nullable
     Predicate<Throwable> joinedBy(@Nullable Object self, Method method, @Nullable Object call);
@@ -27,7 +28,10 @@ public interface ContainerTransactions {
     /** Returns whether a call has bypassed the container's proxy, and would make its attempts without a transaction. */
     boolean lacksTransaction(Object self, Method method);
 
-    /** Makes such a call with the method's policies, and a transaction for each attempt. */
+    /**
+     * Executes a call that has bypassed the container's proxy, applying the method's policies and running each attempt
+     * in its own transaction.
+     */
     @Nullable
     Object callInTransactions(Object self, Method method, @Nullable Object[] arguments) throws Throwable;
 }

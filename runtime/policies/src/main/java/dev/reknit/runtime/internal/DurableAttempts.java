@@ -7,7 +7,7 @@ public interface DurableAttempts {
     /** Returns the number of failed attempts on record. */
     int failed();
 
-    /** Returns the nanoseconds since the first of them. */
+    /** Returns the nanoseconds elapsed since the first recorded attempt. */
     long elapsedNanos();
 
     /** Returns whether no attempt may follow, because the step has committed or its execution has stopped. */

@@ -4,11 +4,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A task for the exit of the JVM. The JVM runs all shutdown hooks concurrently, so this one first lets each {@link Host}
- * close, which normally closes the task's resource and removes the hook. Thread-safe.
+ * A task for the exit of the JVM. The JVM runs all shutdown hooks concurrently, so this one first lets each
+ * {@link Host} close, which normally closes the task's resource and removes the hook. Thread-safe.
  */
 public final class ExitHook {
-    /** The time for a host to begin closing. It never does if the application has disabled its shutdown hook. */
+    /**
+     * How long to wait for a host to begin closing. A host never begins to close if the application has disabled the
+     * host's shutdown hook.
+     */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -26,7 +29,7 @@ public final class ExitHook {
         try {
             Runtime.getRuntime().addShutdownHook(hook.thread);
         } catch (IllegalStateException exiting) {
-            // Left to the host, if there is one.
+            // The JVM is already exiting, so cleanup is left to the host, if there is one.
         }
         return hook;
     }
@@ -47,7 +50,7 @@ public final class ExitHook {
         try {
             Runtime.getRuntime().removeShutdownHook(thread);
         } catch (IllegalStateException exiting) {
-            // The running hook reads the flag.
+            // The hook can no longer be removed, but it checks the removed flag while it runs.
         }
     }
 

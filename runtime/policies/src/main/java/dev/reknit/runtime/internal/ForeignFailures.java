@@ -31,13 +31,16 @@ public final class ForeignFailures {
 
     private ForeignFailures() {}
 
-    /** Returns the policy that a class with this binary name seems to come from, but does not; otherwise null. */
+    /**
+     * Returns the name of the policy whose exception the class with this binary name could be mistaken for, or null if
+     * there is no such policy.
+     */
     public static @Nullable String policy(String name) {
         String simple = name.substring(Math.max(name.lastIndexOf('.'), name.lastIndexOf('$')) + 1);
         return name.equals(PACKAGE + simple) ? null : TAKEN_FOR.get(simple);
     }
 
-    /** Returns the exception that one of those policies throws. */
+    /** Returns the exception class that the named policy actually throws. */
     public static Class<?> thrownBy(String policy) {
         return Objects.requireNonNull(THROWN.get(policy));
     }

@@ -18,10 +18,13 @@ public final class Host {
     private static final List<Host> OPEN = new CopyOnWriteArrayList<>();
     private static final Map<Component, Host> OWNERS = new ConcurrentHashMap<>();
 
-    /** Parts of durable objects, which remain state if a container also manages them. */
+    /** The parts of durable objects. They are treated as state even if a container also manages them. */
     private static final Set<Component> STATE = ConcurrentHashMap.newKeySet();
 
-    /** The class names of components, which spare other objects the allocation of a key. */
+    /**
+     * The class names of all components. Checking these names first avoids allocating a lookup key for objects of other
+     * classes.
+     */
     private static final Set<String> TYPES = ConcurrentHashMap.newKeySet();
 
     private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();
@@ -40,7 +43,7 @@ public final class Host {
         return host;
     }
 
-    /** Records that the container manages an object, without keeping that reachable. */
+    /** Records that the container manages an object. The object is referenced only weakly. */
     public void manage(Object component) {
         removeCollected();
         if (!component.getClass().getName().startsWith("java.")) {
@@ -49,7 +52,9 @@ public final class Host {
         OWNERS.put(new Component(component, COLLECTED), this);
     }
 
-    /** Records that an object is part of a durable one, and so no {@linkplain #isComponent component}. */
+    /**
+     * Records that an object is part of a durable object, and is therefore not a {@linkplain #isComponent component}.
+     */
     public static void keepAsState(Object part) {
         removeCollected();
         STATE.add(new Component(part, COLLECTED));
@@ -136,7 +141,10 @@ public final class Host {
         return !OPEN.isEmpty();
     }
 
-    /** Returns whether a thread is closing a container and can finish, which it cannot inside {@code System.exit}. */
+    /**
+     * Returns whether a thread is closing a container and is able to finish. A thread that is inside
+     * {@code System.exit} cannot finish.
+     */
     static boolean isAnyClosing() {
         for (Host each : OPEN) {
             Thread thread = each.closer;

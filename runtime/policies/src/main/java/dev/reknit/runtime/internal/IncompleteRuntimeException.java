@@ -14,7 +14,10 @@ public final class IncompleteRuntimeException extends IllegalStateException {
     private static final String UNINITIALIZED = "Could not initialize class ";
     private static final int MAX_CAUSES = 10;
 
-    /** Matches text, because the JVM keeps only the text of the failure of a class initializer. */
+    /**
+     * Finds the name of the missing class in a message. Text is matched because the JVM keeps only the text of a class
+     * initializer's failure.
+     */
     private static final Pattern MISSING = Pattern.compile("(?:NoClassDefFoundError|ClassNotFoundException): (\\S+)");
 
     /** Creates the exception. The message names the missing part and the remedy. */

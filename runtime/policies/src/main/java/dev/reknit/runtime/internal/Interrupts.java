@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps an interrupt visible when a policy does not pass its {@link InterruptedException} on. */
 public final class Interrupts {
-    /** Causes may form a cycle. */
+    /** Limits the traversal of exception causes, which may form a cycle. */
     private static final int MAX_DEPTH = 20;
 
     private Interrupts() {}
@@ -27,7 +27,10 @@ public final class Interrupts {
         return false;
     }
 
-    /** These wrap the failure of another thread, or an interrupt that Reknit has already dealt with. */
+    /**
+     * Returns whether an exception wraps the failure of another thread, or an interrupt that Reknit has already
+     * handled.
+     */
     private static boolean isFromElsewhere(Throwable failure) {
         return failure instanceof ExecutionException
                 || failure instanceof CompletionException
@@ -35,7 +38,10 @@ public final class Interrupts {
                 || failure instanceof OutcomeUnknownException;
     }
 
-    /** Restores the interrupt flag unless the method declares the exception, since its callers cannot catch it by name. */
+    /**
+     * Restores the interrupt flag unless the method declares the exception. Callers cannot catch an undeclared checked
+     * exception by its type, so they need the flag.
+     */
     public static void restoreUnlessDeclared(Method method, InterruptedException thrown) {
         if (Arrays.stream(method.getExceptionTypes()).noneMatch(each -> each.isInstance(thrown))) {
             Thread.currentThread().interrupt();

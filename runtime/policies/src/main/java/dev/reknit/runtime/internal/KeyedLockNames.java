@@ -4,7 +4,7 @@ package dev.reknit.runtime.internal;
 public final class KeyedLockNames {
     private static final String MARKER = "[key=";
 
-    /** Stands for all keyed locks where one fencing token is kept for them together. It appears in stored data. */
+    /** The name under which a single fencing token is kept for all keyed locks. This name appears in stored data. */
     public static final String ALL = of("lock ", "*");
 
     private KeyedLockNames() {}

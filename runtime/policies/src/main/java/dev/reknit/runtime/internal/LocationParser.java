@@ -32,14 +32,14 @@ record LocationParser(Path base, String home, boolean windows) {
     static final String SCHEMES = "s3[an]?|s?ftps?|ssh|scp|rsync|https?|gs|gcs|azure|b2|rclone|hdfs|smb|cifs|nfs"
             + "|jdbc|postgres(?:ql)?|classpath\\*?|arn";
 
-    /** A first name whose colon is that of a time of day, such as {@code daily@03:30}. */
+    /** Matches a first path element whose colon belongs to a time of day, such as {@code daily@03:30}. */
     static final String TIMESTAMP = "(?:[^/:]*(?:[-_@ ]|\\dT))?\\d\\d?:\\d\\d(?!\\d)";
 
     private static final String FILE = "file:";
     private static final Pattern URL =
             Pattern.compile("(?i)(?!file:)(?:(?:" + SCHEMES + "):|[a-z][a-z\\d+.-]+:[/\\\\])");
 
-    /** A scheme of an extension, or a name with a colon. */
+    /** Matches text that may be either a URL scheme provided by an extension or a file name that contains a colon. */
     private static final Pattern POSSIBLE_URL = Pattern.compile("(?i)(?!file:|" + TIMESTAMP + ")[a-z][a-z\\d+]+:");
 
     private static final Pattern SCP = Pattern.compile("(?!" + TIMESTAMP + ")[\\w.-]+@[\\w.\\[-]+:");
@@ -100,7 +100,8 @@ record LocationParser(Path base, String home, boolean windows) {
     private static Location remote(String value, String text) {
         String checked = Redaction.of(text)
                 .replaceFirst("(?s)(?<!\\s)#.*", "")
-                .replaceAll("([=,])\\$user\\b", "$1"); // PostgreSQL resolves it in a search path.
+                .replaceAll(
+                        "([=,])\\$user\\b", "$1"); // Allow $user, which PostgreSQL itself resolves in a search path.
         for (Mistake each : List.of(Mistake.VARIABLE, Mistake.COMMENT)) {
             if (each.in(checked).findAny().isPresent()) {
                 throw new LocationException(value, each.reason());
@@ -125,7 +126,9 @@ record LocationParser(Path base, String home, boolean windows) {
         };
     }
 
-    /** Points to data that was written to a local folder under the name of a remote address. */
+    /**
+     * Returns a hint for the error message if data was written to a local folder that is named like the remote address.
+     */
     private String leftovers(String value) {
         return hasData(literal(value))
                 ? ". A local folder of this name in " + base.toAbsolutePath()
@@ -143,7 +146,7 @@ record LocationParser(Path base, String home, boolean windows) {
             }
             throw rejected;
         }
-        // An ordinary path causes no I/O: it may be on a mount that hangs.
+        // Avoid I/O for an ordinary path, because the path may be on a mount that hangs.
         if (meant.toString().equals(new File(literal).getPath()) || !hasData(literal)) {
             return meant;
         }
@@ -178,7 +181,10 @@ record LocationParser(Path base, String home, boolean windows) {
         return text.regionMatches(true, 0, FILE, 0, FILE.length());
     }
 
-    /** Accepts more than {@link java.net.URI}: people write spaces unencoded, and {@code file:data} as Spring does. */
+    /**
+     * Converts a file URL to a path. Accepts more than {@link java.net.URI} does, because users leave spaces unencoded,
+     * and write {@code file:data} as Spring allows.
+     */
     private String ofFileUrl(String value, String url) {
         String path = unquoted(url.substring(FILE.length()))
                 .replaceFirst("(?i)^//(?:localhost)?(?=/)|^//(?=[.~]+/|[a-z]:)", "")
@@ -210,13 +216,13 @@ record LocationParser(Path base, String home, boolean windows) {
                 : value;
     }
 
-    /** Returns whether the path exists up to the end of the name that an offset is in. */
+    /** Returns whether the path exists up to and including the path element that contains the given offset. */
     private boolean nameExists(String path, int offset) {
         Matcher separator = Pattern.compile(windows ? "[/\\\\]" : "/").matcher(path);
         return exists(separator.find(offset) ? path.substring(0, separator.start()) : path);
     }
 
-    /** A folder that cannot be listed may contain data. */
+    /** Returns whether there may be data at a path. A folder that cannot be listed is assumed to contain data. */
     private boolean hasData(String path) {
         if (path.isEmpty() || !exists(path)) {
             return false;

@@ -42,7 +42,10 @@ public final class Locations {
         return isSuspect ? path(argument.toString()) : argument;
     }
 
-    /** Parses {@code file:<path>} in a setting that has other forms too; returns null for those. */
+    /**
+     * Parses {@code file:<path>} in a setting that also accepts other forms. Returns null if the value has another
+     * form.
+     */
     public static @Nullable Path fileReference(String value) {
         return parser(WORKING_DIRECTORY).fileReference(value);
     }

@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Detects classes that no build has woven, as after an IDE has compiled them, and brings in the agent or names it. */
+/**
+ * Detects classes that no build has woven, such as classes compiled by an IDE. It then attaches the agent, or tells the
+ * user how to add the agent.
+ */
 public final class MissingWeaving {
     private static final String SELF_ATTACH = "dev.reknit.agent.command.SelfAttach";
     private static final String AGENT = "reknit-agent";
@@ -85,7 +88,10 @@ public final class MissingWeaving {
                 + (option.chars().anyMatch(Character::isWhitespace) ? '"' + option + '"' : option);
     }
 
-    /** Returns the agent's options that scan folders. Commas separate them, so a name with one becomes a URL. */
+    /**
+     * Returns the agent options that scan the given folders. Options are separated by commas, so a path that contains a
+     * comma is written as a URL.
+     */
     public static String scanOptions(Stream<Path> folders) {
         return folders.map(each ->
                         each.toString().contains(",") ? each.toUri().toString().replace(",", "%2C") : each.toString())
@@ -93,7 +99,10 @@ public final class MissingWeaving {
                 .collect(Collectors.joining(","));
     }
 
-    /** Prefers the jar on the class path, and then that in the Maven repository which the annotations come from. */
+    /**
+     * Returns the path of the agent's jar. Prefers the jar on the class path, and then the jar in the Maven repository
+     * from which the annotations were loaded.
+     */
     private static Path agentJar(String version) {
         URL resource = ClassLoader.getSystemResource(SELF_ATTACH.replace('.', '/') + ".class");
         Path present = resource == null ? null : path(resource.toString().replaceAll("^jar:|!/[^!]*$", ""));

@@ -10,10 +10,11 @@ import java.util.ServiceLoader.Provider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the providers of a service: those that {@link ServiceLoader} finds, then those of Reknit's optional
- * artifacts that it has missed. A jar merged from several keeps only one service file of each name, and relocation
- * leaves that name behind, unless the build is configured otherwise. Iteration can continue after a {@link
- * ServiceConfigurationError} or {@link LinkageError}. Not thread-safe.
+ * Iterates over the providers of a service: first those that {@link ServiceLoader} finds, then any providers in
+ * Reknit's optional artifacts that the service loader has missed. It can miss them because, unless the build is
+ * configured otherwise, a merged jar keeps only one service file of each name, and package relocation does not rename
+ * service files. Iteration can continue after a {@link ServiceConfigurationError} or {@link LinkageError}. Not
+ * thread-safe.
  */
 public final class Providers<S> implements Iterator<Provider<S>> {
     private final Class<S> service;
@@ -32,7 +33,10 @@ public final class Providers<S> implements Iterator<Provider<S>> {
         this.unlisted = new ArrayList<>(bundled(service.getSimpleName()));
     }
 
-    /** Returns the class names of Reknit's optional providers. They are whole literals, which relocation rewrites. */
+    /**
+     * Returns the class names of Reknit's optional providers. Each name is a single string literal, so that package
+     * relocation rewrites it.
+     */
     public static List<String> bundled(String service) {
         return switch (service) {
             case "ContextCarrier" ->

@@ -2,9 +2,15 @@ package dev.reknit.runtime.internal;
 
 import java.util.regex.Pattern;
 
-/** Prepares a value for a message. Rejected URLs are often malformed, so this matches patterns instead of parsing. */
+/**
+ * Masks the secrets in a value so that it can appear in a message. Rejected URLs are often malformed, so this class
+ * matches patterns instead of parsing them.
+ */
 public final class Redaction {
-    /** The value runs up to the next parameter, because people do not encode the {@code &} of a password. */
+    /**
+     * Matches a secret URL parameter. Its value extends to the next parameter, because users often do not encode an
+     * {@code &} in a password.
+     */
     private static final Pattern PARAMETER = Pattern.compile(
             "(?is)([?&;:(, ][\\w.-]*(?:pass|pwd|secret|token|sig|key|credential|auth)[\\w.-]*=).*?(?=[&;][\\w.-]+=|$)");
 

@@ -9,8 +9,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects whether an application may have settings, without loading the classes that read them. Those classes select
- * properties and variables by the same tests, so they find no setting where this class finds none.
+ * Detects whether an application may have settings, without loading the classes that read settings. Those classes apply
+ * the same tests to system properties and environment variables, so they never find a setting that this class has
+ * missed.
  */
 public final class SourceProbe {
     /** The name of the configuration file, in the working directory and on the class path. */
@@ -68,7 +69,7 @@ public final class SourceProbe {
             }
             return false;
         } catch (IOException | RuntimeException unreadable) {
-            return true; // The configuration tries again, and reports the failure.
+            return true; // The configuration classes will retry the read, and report the failure.
         }
     }
 

@@ -1,15 +1,22 @@
 package dev.reknit.runtime.internal;
 
 /**
- * Keeps the set-up of policies away from the end of the stack. Set-up initializes classes, the JDK's among them, and a
- * class whose initializer overflows the stack is unusable until the process ends. Overflowing here first does no harm:
- * a frame further up, or the next call, does the set-up.
+ * Prevents policies from being set up when the stack is almost exhausted. Set-up initializes classes, including JDK
+ * classes, and a class whose initializer overflows the stack is unusable until the process ends. This class therefore
+ * probes the stack first. An overflow during the probe is harmless: a frame further up the stack, or the next call,
+ * performs the set-up.
  */
 public final class StackReserve {
-    /** At about 150 bytes for a compiled frame and 250 for an interpreted one, 60 to 100 kB. */
+    /**
+     * The number of frames to probe. At about 150 bytes for a compiled frame and 250 for an interpreted frame, they
+     * take 60 to 100 kB.
+     */
     private static final int FRAMES = 400;
 
-    /** A thread that lacks the reserve with fewer frames has a small stack, and would never do better. */
+    /**
+     * If the probe fails on a thread with fewer frames than this, the thread has a small stack, and a later probe would
+     * fail too.
+     */
     private static final int SHALLOW = 256;
 
     // Not synchronized: a race only changes how often the stack is probed.
@@ -18,7 +25,9 @@ public final class StackReserve {
     private int unwound;
     private int nextProbe;
 
-    /** Checks before the first call of a method, which may have to read the configuration. */
+    /**
+     * Checks the stack reserve before the first call of a method, because that call may have to read the configuration.
+     */
     public void requireOnce() {
         if (!wasChecked) {
             require();
@@ -27,8 +36,8 @@ public final class StackReserve {
     }
 
     /**
-     * Checks while an overflow unwinds the frames of a method. A failed probe makes the JVM walk the whole stack, so
-     * the distance between probes grows.
+     * Checks the stack reserve while a stack overflow unwinds the frames of a method. A failed probe makes the JVM walk
+     * the whole stack, so the number of frames between probes grows.
      */
     public void requireDuring(StackOverflowError overflow) {
         if (overflowId != System.identityHashCode(overflow)) {
@@ -59,7 +68,10 @@ public final class StackReserve {
         }
     }
 
-    /** The arguments are live across the call, so that a compiled frame is nearly as large as an interpreted one. */
+    /**
+     * Recurses to consume stack space. The arguments stay live across the recursive call, so that a compiled frame is
+     * nearly as large as an interpreted frame.
+     */
     private static long descend(
             int left, long a, long b, long c, long d, long e, long f, long g, long h, long i, long j) {
         if (left == 0) {

@@ -12,9 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work that was started under one permit, and may go on after the attempt has its outcome: the loser of a hedge, or
- * a future that cancelling would not stop. Work ends when its stage completes, or when the stage is garbage collected,
- * since nobody can complete it then. Thread-safe.
+ * Tracks work that was started under one permit and may continue after the attempt has its outcome, such as the losing
+ * attempt of a hedge, or a future that cancellation would not stop. Work ends when its stage completes, or when the
+ * stage is garbage collected, because it can then never complete. Thread-safe.
  */
 public final class UnfinishedWork {
     private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();
@@ -38,11 +38,14 @@ public final class UnfinishedWork {
         stage.whenComplete((value, failure) -> watched.end());
     }
 
-    /** Runs an action once all work has ended; at once if it has. Call it at most once. */
+    /**
+     * Runs an action once all work has ended, or immediately if all work has already ended. Call this method at most
+     * once.
+     */
     public void whenEnded(Runnable action) {
         synchronized (this) {
-            // A future runs its listeners in any order, so the outcome may get here before the listener of this class
-            // runs.
+            // A future runs its listeners in any order, so this method may be called for a completed stage before this
+            // class's own listener has run.
             running.removeIf(Watched::isDone);
             if (!running.isEmpty()) {
                 atEnd = action;

@@ -3,9 +3,9 @@ package dev.reknit.runtime.internal;
 import java.util.Objects;
 
 /**
- * Wraps a failure that happened during an attempt but is not the guarded method's, such as a rejection by a
- * container's advice. Policies release their permits, and neither count, retry nor answer it. The caller receives
- * the wrapped failure.
+ * Wraps a failure that occurred during an attempt but did not come from the guarded method, such as a rejection by a
+ * container's advice. Policies release their permits, but do not count the failure, retry the call or apply a fallback.
+ * The caller receives the wrapped failure.
  */
 public final class UnguardedFailure extends RuntimeException {
     private static final long serialVersionUID = 1;

@@ -24,8 +24,8 @@ record BeanName(String type, Map<String, String> keys) {
     }
 
     /**
-     * Returns an alternative name, for when the same class in another loader or another copy of Reknit has the plain
-     * one.
+     * Returns an alternative name that identifies the class loader. It is used when the plain name is already taken by
+     * the same class in another loader, or by another copy of Reknit.
      */
     ObjectName within(@Nullable ClassLoader loader) {
         Hashtable<String, String> properties = properties();

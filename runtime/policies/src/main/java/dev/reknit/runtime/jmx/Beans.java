@@ -26,8 +26,8 @@ import javax.management.StandardMBean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the beans of an environment registered on a server. It updates them a second after a plan has taken effect, on
- * a thread of the environment's scheduler, so that no call waits for it.
+ * Keeps the beans of an environment registered with an MBean server. The beans are updated one second after a plan has
+ * taken effect, on a thread of the environment's scheduler, so that no guarded call waits for the update.
  */
 final class Beans {
     private static final long DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);

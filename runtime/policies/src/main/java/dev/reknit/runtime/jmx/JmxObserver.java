@@ -17,7 +17,7 @@ public final class JmxObserver implements Observer {
     public void observe(Environment system) {
         if (!"false".equalsIgnoreCase(System.getProperty("reknit/jmx/enabled"))) {
             try {
-                // This class names no type of JMX, so that it can be loaded where there is none.
+                // This class references no JMX type, so that it can be loaded on a JVM without JMX.
                 Beans.onThePlatform(system);
             } catch (LinkageError withoutManagement) {
                 // Without JMX, there are no clients either.

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** Keeps the latest events as numbered lines, starting with the first request for them. Thread-safe. */
+/** Keeps the latest events as numbered lines. Recording starts when the events are first requested. Thread-safe. */
 final class LatestEvents implements OccurrenceListener {
     private static final int MAX_EVENTS = 1_000;
 

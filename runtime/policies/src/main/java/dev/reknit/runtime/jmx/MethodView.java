@@ -5,7 +5,7 @@ import dev.reknit.runtime.metrics.Catalogue;
 import java.util.List;
 import java.util.Map;
 
-/** A method as a bean shows it. */
+/** The MXBean view of a guarded method. */
 record MethodView(MethodStatus method) implements MethodMXBean {
     @Override
     public String getClassName() {

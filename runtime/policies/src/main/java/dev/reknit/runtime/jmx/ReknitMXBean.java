@@ -28,8 +28,9 @@ public interface ReknitMXBean {
     }
 
     /**
-     * How often methods, pools and their instances failed, by their names: failures, nanoseconds up, repairs, nanoseconds down,
-     * instances of a pool, and how many of them must work, as {@link dev.reknit.runtime.reliability.Lifetimes} has them.
+     * Returns the failure statistics of methods, pools and pool instances, by name. The values, as recorded by
+     * {@link dev.reknit.runtime.reliability.Lifetimes}, are: failures, nanoseconds up, repairs, nanoseconds down, the
+     * number of instances in a pool, and how many of those instances must work.
      */
     @Description("Failure statistics of methods, pools and instances, by name: failures, nanoseconds up,"
             + " repairs, nanoseconds down, pool size, and required instances")

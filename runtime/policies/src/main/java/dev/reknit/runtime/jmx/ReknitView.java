@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** An environment as a bean shows it. */
+/** The MXBean view of an environment. */
 record ReknitView(Environment environment) implements ReknitMXBean {
     @Override
     public String getVersion() {
-        // A jar on the class path has it in its manifest, a module in its descriptor.
+        // The version is in the manifest for a jar on the class path, and in the descriptor for a module.
         String version = Environment.class.getPackage().getImplementationVersion();
         ModuleDescriptor module = Environment.class.getModule().getDescriptor();
         if (version != null || module == null) {

@@ -15,18 +15,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the lock store if none is configured: the database or cluster of a store of durable objects, so that instances
- * that share the store share their locks; otherwise a folder that no cleaner of temporary files empties.
+ * Chooses the lock store if none is configured. It prefers the database or cluster behind a store of durable objects,
+ * so that instances that share that store also share their locks. Otherwise it uses a folder that is not subject to the
+ * cleanup of temporary files.
  */
 final class DefaultLocation {
-    /** Every instance must prefer the same store. */
+    /** Orders store names deterministically, because every instance must choose the same store. */
     private static final Comparator<String> DEFAULT_FIRST =
             Comparator.comparing((String name) -> !name.equals("default")).thenComparing(Comparator.naturalOrder());
 
     private final Environment environment;
     private final Map<String, Optional<Function<Map<String, String>, LeaseStore>>> bound = new ConcurrentHashMap<>();
 
-    /** The store that the locks follow; empty for none; null if they are not at the default location. */
+    /**
+     * The name of the object store whose server holds the locks. Empty if the locks follow no store; null if the locks
+     * are not at the default location.
+     */
     private volatile @Nullable String followed;
 
     private volatile boolean outdated;
@@ -86,7 +90,10 @@ final class DefaultLocation {
         return temporary;
     }
 
-    /** Machines that mount the same home folder keep separate locks. */
+    /**
+     * Returns a suffix that identifies this machine, so that machines that mount the same home folder keep separate
+     * locks.
+     */
     private static String machineSuffix() {
         try {
             String id = Files.readString(Path.of("/etc/machine-id")).strip();
@@ -96,7 +103,10 @@ final class DefaultLocation {
         }
     }
 
-    /** Where the temporary folder is read-only, no other process can hold a lock in it either. */
+    /**
+     * Pairs a lock store with the temporary folder, if that folder is usable. If it is read-only, no other process can
+     * hold a lock there either, so no pairing is needed.
+     */
     private static LeaseStore paired(LeaseStore main) {
         FolderLeaseStore temporary = temporary();
         return temporary.isUsable() ? new PairedLeaseStore(temporary, main) : main;

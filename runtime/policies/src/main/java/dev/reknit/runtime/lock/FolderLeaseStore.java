@@ -32,13 +32,18 @@ public final class FolderLeaseStore implements LeaseStore {
     private static final int LONGEST_NAME = 150;
     private static final String SUFFIX = ".lock";
 
-    /** The file with a token at least as high as that of every deleted lock. */
+    /** The name of the file that holds a token at least as high as the token of every deleted lock. */
     private static final String FLOOR = "floor";
 
-    /** Up to so many idle names without a key are kept, as those of annotations will be used again. */
+    /**
+     * The maximum number of idle unkeyed lock names that are kept, because names from annotations will be used again.
+     */
     private static final int KEPT_NAMES = 64;
 
-    /** Capitals outside escapes, which some file systems fold, and the asterisk, which some reject. */
+    /**
+     * Matches capital letters outside of escapes, because some file systems ignore case, and the asterisk, which some
+     * file systems reject.
+     */
     private static final Pattern UNPORTABLE = Pattern.compile("(?<!%.?)[A-Z*]");
 
     private static final String SELF = "this program";
@@ -69,10 +74,10 @@ public final class FolderLeaseStore implements LeaseStore {
     }
 
     /**
-     * Takes a lease if it is free here and an issuer grants it.
+     * Acquires a lease if it is free in this folder and the issuer grants it.
      *
      * @param durably whether to fsync the token
-     * @param issuer gets the last token of this folder
+     * @param issuer receives the last token recorded in this folder, and decides whether to grant the lease
      */
     Answer take(String name, boolean durably, LongFunction<Answer> issuer) {
         try {
@@ -138,7 +143,8 @@ public final class FolderLeaseStore implements LeaseStore {
 
     private Path path(String name) {
         String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8);
-        // Two names must not share a file, since closing it for one unlocks the other. Earlier versions have no keys.
+        // Two names must not share a file, because closing the file for one name would release the other's lock. Only
+        // keyed names get the extra escaping, because earlier versions do not use keyed locks.
         boolean keyed = KeyedLockNames.isKeyed(name);
         if (keyed) {
             encoded = UNPORTABLE
@@ -198,7 +204,8 @@ public final class FolderLeaseStore implements LeaseStore {
                 if (each.toFile().lastModified() < beforeMillis) {
                     long token = LockFile.peek(each).token();
                     boolean keyed = KeyedLockNames.isKeyed(name(each));
-                    // Earlier versions have no keys. They ignore the floor, and continue from the clock.
+                    // Earlier versions use only unkeyed locks. They ignore the floor file and derive the next token
+                    // from the clock, so an unkeyed lock is deleted only if its token is behind the clock.
                     if (keyed || token < beforeMillis) {
                         (keyed ? idle : plain).add(each);
                         highest = Math.max(highest, token);
@@ -260,7 +267,10 @@ public final class FolderLeaseStore implements LeaseStore {
         return encoded.length() > LONGEST_NAME ? encoded : URLDecoder.decode(encoded, StandardCharsets.UTF_8);
     }
 
-    /** Leaves each lease to its holder, which cannot notice a loss and so must keep it until its call ends. */
+    /**
+     * Stops the sweep, but releases no lease. A holder cannot detect the loss of its lease, so it must keep the lease
+     * until its call ends.
+     */
     @Override
     public void close() {
         sweep.close();

@@ -12,14 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class IdleSweep implements AutoCloseable {
-    /** A name that was not acquired for so long may be deleted. */
+    /** A name that has not been acquired for this many milliseconds may be deleted. */
     public static final long IDLE_MILLIS = 30_000;
 
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(2 * IDLE_MILLIS);
 
     private final Task task;
     private @Nullable Cancellable next;
-    private long delayNanos = TimeUnit.SECONDS.toNanos(1); // Early at first, for short-lived processes.
+    private long delayNanos =
+            TimeUnit.SECONDS.toNanos(1); // The first sweep runs early, so that short-lived processes also sweep.
     private boolean released;
     private boolean closed;
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * until the last reference is released, so no successor starts beside a call that outlasts the shutdown. Thread-safe.
  */
 final class Leadership implements AutoCloseable {
-    /** A follower asks the store at most this often in the length of a lease. */
+    /** The maximum number of requests that a follower sends to the store per lease duration. */
     private static final int REQUESTS_PER_LEASE = 3;
 
     /** The interval between a follower's requests if leases do not expire. */
@@ -97,7 +97,10 @@ final class Leadership implements AutoCloseable {
                     name, RuntimeCode.LEADER_ELECTION_FAILED.with(unreachable).text()));
             return null;
         } finally {
-            askedNanos = environment.clock().nanoTime(); // Queued callers share the answer, however long it took.
+            askedNanos = environment
+                    .clock()
+                    .nanoTime(); // Set after the request, so that queued callers share its answer no matter how long
+                                 // the request took.
         }
     }
 
@@ -109,7 +112,8 @@ final class Leadership implements AutoCloseable {
             String unused = renewal.release();
         });
         boolean unused = lease.retain();
-        // The store may still count a lost lease as held. The callback holds a monitor, so it must not ask the store.
+        // Resign when the lease is lost, because the store may still consider it held. The callback runs while holding
+        // a monitor, so it must not call the store directly.
         renewal.whenLost(() -> {
             var scheduled = environment.scheduler().schedule(0, begun::resign);
         });

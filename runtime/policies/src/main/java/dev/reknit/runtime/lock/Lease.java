@@ -41,7 +41,7 @@ public final class Lease {
     /** The threads that {@link #lose} has interrupted. */
     private final Set<Thread> interrupted = new HashSet<>();
 
-    /** Cancels each suspend function that runs under it. These tasks only schedule work. */
+    /** The tasks that cancel the suspend functions running under this lease. These tasks only schedule work. */
     private final List<Runnable> coroutines = new ArrayList<>(0);
 
     private volatile long untilNanos;
@@ -55,7 +55,8 @@ public final class Lease {
     /**
      * The leases of a thread, the innermost first.
      *
-     * @param ended null if a call holds the lease; otherwise set, by any thread, when the transaction that holds it ends
+     * @param ended null if a call holds the lease; otherwise set, by any thread, when the transaction that holds it
+     *     ends
      */
     private record Frame(
             Lease lease, @Nullable Frame outer, @Nullable AtomicBoolean ended) {}
@@ -252,7 +253,10 @@ public final class Lease {
         CURRENT.set(new Frame(this, live(CURRENT.get()), ended));
     }
 
-    /** Ends the thread's innermost call. The outermost one also clears an interrupt that {@link #lose} has caused. */
+    /**
+     * Ends the thread's innermost call under this lease. Ending the outermost call also clears an interrupt that
+     * {@link #lose} has caused.
+     */
     void leave() {
         CURRENT.set(withoutCall(CURRENT.get()));
         synchronized (this) {

@@ -23,8 +23,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks and leaderships of an environment. Opens the {@link LeaseStore} that the properties under {@code reknit.locks}
- * select when it is first needed. A test environment keeps its locks in memory unless a store is configured. Thread-safe.
+ * The locks and leaderships of an environment. Opens the {@link LeaseStore} that the properties under
+ * {@code reknit.locks} select when it is first needed. A test environment keeps its locks in memory unless a store is
+ * configured. Thread-safe.
  */
 public final class LeaseRegistry implements AutoCloseable {
     private static final String PREFIX = "reknit.locks.";
@@ -34,7 +35,10 @@ public final class LeaseRegistry implements AutoCloseable {
     private final Environment environment;
     private final DefaultLocation defaultLocation;
 
-    /** Each lock references its key, and its holder and waiters reference the lock. So only idle locks are collected. */
+    /**
+     * The locks by name, held weakly. Each lock references its own key, and is itself referenced by its holder and its
+     * waiters, so only idle locks are garbage collected.
+     */
     private final Map<String, WeakReference<NamedLock>> locks = new WeakHashMap<>();
 
     private final Map<String, Leadership> leaderships = new ConcurrentHashMap<>();
@@ -44,8 +48,8 @@ public final class LeaseRegistry implements AutoCloseable {
     private @Nullable LeaseStore store;
 
     /**
-     * Whether the store was passed to {@link #use}. If so, the configured store must not replace it after it is closed,
-     * because other processes do not take their locks there.
+     * Whether the lock store was supplied through {@link #use}. If so, the configured store must not replace it after
+     * it is closed, because other processes do not acquire their locks in the configured store.
      */
     private boolean wasSupplied;
 
@@ -246,8 +250,8 @@ public final class LeaseRegistry implements AutoCloseable {
     }
 
     /**
-     * Gives up leaderships and closes the store. Running calls keep their leases, and the store stays open until they have
-     * ended. A configured store is reopened when it is needed again.
+     * Gives up leaderships and closes the store. Running calls keep their leases, and the store stays open until they
+     * have ended. A configured store is reopened when it is needed again.
      */
     @Override
     public synchronized void close() {

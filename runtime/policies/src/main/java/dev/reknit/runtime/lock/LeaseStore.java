@@ -3,8 +3,8 @@ package dev.reknit.runtime.lock;
 import java.time.Duration;
 
 /**
- * Grants leases to the processes that share it. Each holder gets a higher fencing token than all before it, even those of
- * a store that was used earlier: see {@link #nextToken}. Thread-safe.
+ * Grants leases to the processes that share this store. Each holder gets a higher fencing token than all previous
+ * holders, including holders in a lock store that was used earlier; see {@link #nextToken}. Thread-safe.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -12,7 +12,7 @@ public interface LeaseStore extends AutoCloseable {
     /**
      * The result of a request for a lease.
      *
-     * @param token of the new holder; 0 if another one has the lease
+     * @param token the fencing token of the new holder; 0 if another holder has the lease
      * @param holder a description of the holder
      */
     record Answer(long token, String holder) {}
@@ -29,8 +29,9 @@ public interface LeaseStore extends AutoCloseable {
     Answer take(String name);
 
     /**
-     * Acquires a lease with a token above one that a store of objects has seen. If an implementation cannot do that,
-     * such a store rejects its holders until the tokens have caught up.
+     * Acquires a lease whose token exceeds {@code above}, a token that an object store has already seen. If an
+     * implementation cannot guarantee this, the object store rejects the lease's holders until their tokens have caught
+     * up.
      */
     default Answer take(String name, long above) {
         return take(name);
@@ -85,8 +86,8 @@ public interface LeaseStore extends AutoCloseable {
     void release(String name, long token);
 
     /**
-     * Releases a lease with effect after the rest of a minimum hold time that {@link #renew(String, long, Duration)} has
-     * set. The default suits a store that records hold times apart from leases.
+     * Releases a lease, effective once the remainder of the minimum hold time set by {@link #renew(String, long,
+     * Duration)} has elapsed. The default implementation suits a store that records hold times separately from leases.
      *
      * @return false if the store found that the lease had been lost
      */

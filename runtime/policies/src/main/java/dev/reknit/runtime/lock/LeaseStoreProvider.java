@@ -18,20 +18,20 @@ public interface LeaseStoreProvider {
     Set<String> words();
 
     /**
-     * Opens a store.
+     * Opens a lock store.
      *
      * @param settings the configured values, by property
-     * @param loader of the class that asks for it; null for the runtime's
-     * @return null if only one machine is involved, so that a folder is enough
+     * @param loader the class loader of the class that needs the store; null for the runtime's class loader
+     * @return the store, or null if only one machine is involved, so that a folder is sufficient
      * @throws IllegalArgumentException if a setting is not allowed
-     * @throws RuntimeException if it cannot be opened
+     * @throws RuntimeException if the store cannot be opened
      */
     @Nullable
     LeaseStore open(Map<String, String> settings, @Nullable ClassLoader loader);
 
     /**
-     * Opens a lock store on the server of an object store of the same type. Used if no lock store is configured; otherwise
-     * like {@link #open}.
+     * Opens a lock store on the server of an object store of the same type. Used if no lock store is configured;
+     * otherwise like {@link #open}.
      *
      * @param store the name of that store, which may not be open
      */

@@ -19,11 +19,15 @@ import org.jspecify.annotations.Nullable;
  * An open lock file. Its lines are the last token, the holder, and the end of a minimum hold time; the last two are
  * optional.
  *
- * <p>A process can open a file just before it is deleted, and lock it afterwards. So a deleted file contains a tombstone,
- * which sends that process back to the path. Earlier versions fail to parse it, and try again too.
+ * <p>A process can open a file just before the file is deleted, and lock it afterwards. A deleted file therefore
+ * contains a tombstone, which tells that process to open the path again. Earlier versions fail to parse the tombstone,
+ * and so also try again.
  */
 final class LockFile implements AutoCloseable {
-    /** Closing any descriptor of a file releases the lock of the process, so no file is opened twice. */
+    /**
+     * The files that this process has open. No file is opened twice, because closing any descriptor of a file releases
+     * the process's lock on that file.
+     */
     private static final Set<Path> OPEN = new HashSet<>();
 
     private static final String TOMBSTONE = "deleted ";
@@ -35,7 +39,7 @@ final class LockFile implements AutoCloseable {
     private RandomAccessFile file;
     private Content content = Content.of("");
 
-    /** The lines of a file; 0 for a missing one. */
+    /** The parsed lines of a lock file. The value of a missing line is 0. */
     record Content(long token, long process, long untilMillis) {
         static Content of(String text) {
             Matcher lines = CONTENT.matcher(text);
@@ -91,7 +95,7 @@ final class LockFile implements AutoCloseable {
                     open.write(TOMBSTONE + UUID.randomUUID() + "\n");
                     try {
                         Files.delete(path);
-                    } catch (IOException notWhileOpen) { // As on Windows.
+                    } catch (IOException notWhileOpen) { // Some systems, such as Windows, cannot delete an open file.
                         open.write(open.content, false);
                         throw notWhileOpen;
                     }
@@ -104,10 +108,13 @@ final class LockFile implements AutoCloseable {
     boolean tryLock() throws IOException {
         String tombstone = "";
         for (int i = 0; i < TRIES; i++) {
-            boolean locked = lock(); // First, or another holder could come and go after the token was read.
+            boolean locked =
+                    lock(); // Lock before reading. Otherwise another process could acquire and release the lock after
+                            // the token was read.
             String text = read();
             content = Content.of(text);
-            // The same tombstone after reopening is that of a deletion that a crash has interrupted.
+            // If the reopened file contains the same tombstone, a crash has interrupted its deletion, and the file can
+            // be used.
             if (locked ? !text.startsWith(TOMBSTONE) || text.equals(tombstone) : content.process() != 0) {
                 return locked;
             }
@@ -116,7 +123,9 @@ final class LockFile implements AutoCloseable {
                 file.close();
                 file = new RandomAccessFile(path.toFile(), "rw");
             } else {
-                LockSupport.parkNanos(1_000_000); // Without a holder, it may be a sweep.
+                LockSupport.parkNanos(
+                        1_000_000); // The file names no holder, so a sweep may be holding the lock briefly. Wait and
+                                    // try again.
             }
         }
         return false;

@@ -22,7 +22,10 @@ final class NamedLock {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** After holding the lock back to back for so long, a process pauses until every other one has polled. */
+    /**
+     * After holding the lock back to back for this long, a process pauses until every other process has had time to
+     * poll.
+     */
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long GAP_NANOS = LONGEST_PAUSE_NANOS + 2 * FIRST_PAUSE_NANOS;
@@ -45,7 +48,7 @@ final class NamedLock {
 
     private volatile String refusal = "it is held in this process";
 
-    /** An attempt that waits for the lock; completes when it has it. */
+    /** An attempt's request for the lock. The future completes when the lock is acquired. */
     final class Request extends CompletableFuture<@Nullable Void> {
         private final long beganNanos = environment.clock().nanoTime();
         private final long maxWaitNanos;
@@ -99,9 +102,9 @@ final class NamedLock {
     }
 
     /**
-     * Queues an attempt, which may have the lock when this returns.
+     * Queues an attempt's request for the lock. The request may already be granted when this method returns.
      *
-     * @param unusable converts the exception of a misconfigured store into that of the request
+     * @param unusable converts the exception of a misconfigured store into the exception with which the request fails
      */
     Request request(long maxWaitNanos, UnaryOperator<RuntimeException> unusable) {
         Request request = new Request(maxWaitNanos, unusable);

@@ -5,8 +5,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
 /**
- * Takes each lease in the temporary folder as well as in the default lock store. Earlier versions lock only there, and it
- * is the one place that all processes of a user on a machine have in common. Tokens rise across both.
+ * Acquires each lease both in the temporary folder and in the default lock store. Earlier versions lock only in the
+ * temporary folder, which is also the only location that all of a user's processes on a machine share. Tokens increase
+ * across both stores.
  */
 record PairedLeaseStore(FolderLeaseStore temporary, LeaseStore main) implements LeaseStore {
     @Override

@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Renews a lease after a third of its length. If that keeps failing, declares it lost shortly before it expires. */
+/**
+ * Renews a lease after a third of its duration. If renewal keeps failing, the lease is declared lost shortly before it
+ * expires.
+ */
 final class Renewal {
     private static final int RENEWALS = 3;
 
@@ -76,7 +79,10 @@ final class Renewal {
                         Math.max(0, known.nanos - (environment.clock().nanoTime() - known.sinceNanos)));
     }
 
-    /** Stops renewing, and releases the lease. Returns the reason if that reveals that it was lost, else null. */
+    /**
+     * Stops renewing, and releases the lease. If the release reveals that the lease had been lost, returns the reason;
+     * otherwise returns null.
+     */
     @Nullable
     String release() {
         if (released.getAndSet(true)) {

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.lock;
 
 /**
- * Reports the end of one kind of transaction. A lock that is acquired inside a transaction is held until that ends, so
- * that the next holder sees its writes.
+ * Reports the end of one kind of transaction. A lock that is acquired inside a transaction is held until the
+ * transaction ends, so that the next holder sees the transaction's writes.
  *
  * @hidden Internal; not part of the API.
  */

@@ -5,8 +5,8 @@ import dev.reknit.runtime.metrics.MeterType.Unit;
 import java.util.List;
 
 /**
- * Every type of meter that the runtime has. Those up to {@link #BULKHEAD_WAITING_DURATION} are MicroProfile Fault
- * Tolerance 4.1, chapter "Integration with MicroProfile Metrics": names, tags and units are its own.
+ * All meter types of the runtime. The types up to {@link #BULKHEAD_WAITING_DURATION} take their names, tags and units
+ * from MicroProfile Fault Tolerance 4.1, chapter "Integration with MicroProfile Metrics".
  *
  * @hidden Internal; not part of the API.
  */
@@ -285,7 +285,7 @@ public final class Catalogue {
 
     private Catalogue() {}
 
-    /** All of them, in the order in which documents list them. */
+    /** Returns all meter types, in the order in which the documentation lists them. */
     public static List<MeterType> all() {
         return List.of(
                 INVOCATIONS,

@@ -3,7 +3,8 @@ package dev.reknit.runtime.metrics;
 import java.util.function.ToLongFunction;
 
 /**
- * The metrics {@code ft.cluster.*} of a member, which must hold them for as long as it runs.
+ * The {@code ft.cluster.*} meters of a cluster member. The member must keep a reference to this object for as long as
+ * it runs.
  *
  * @hidden Internal; not part of the API.
  */
@@ -29,7 +30,7 @@ public record ClusterMeters(
         READY
     }
 
-    /** The meters of a store, by its name; they can be read from now on. */
+    /** Creates and registers the meters for the store with the given name. */
     public static ClusterMeters of(Metrics metrics, String store, ToLongFunction<Reading> now) {
         MeterSet set = new MeterSet(metrics, store);
         set.gauge(Catalogue.CLUSTER_HEALTHY, () -> now.applyAsLong(Reading.HEALTHY));

@@ -72,7 +72,8 @@ public final class Distribution {
     }
 
     /**
-     * Returns the number of values up to a limit. The limit's own bucket counts if its middle is within it.
+     * Returns the number of values up to a limit. The bucket that contains the limit is included if its midpoint does
+     * not exceed the limit.
      *
      * @deprecated sum the {@link #buckets} instead
      */
@@ -87,7 +88,7 @@ public final class Distribution {
         return found;
     }
 
-    /** The buckets that have values, from the least. */
+    /** Returns the non-empty buckets in ascending order. */
     public List<Bucket> buckets() {
         List<Bucket> found = new ArrayList<>();
         for (int i = 0; i < counts.length; i++) {
@@ -98,7 +99,7 @@ public final class Distribution {
         return found;
     }
 
-    /** The values of both. */
+    /** Returns a distribution that combines the values of this distribution and the other. */
     Distribution and(Distribution other) {
         if (counts.length == 0 || other.counts.length == 0) {
             return counts.length == 0 ? other : this;

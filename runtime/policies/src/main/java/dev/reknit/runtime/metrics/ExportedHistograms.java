@@ -21,8 +21,9 @@ public final class ExportedHistograms {
     private ExportedHistograms() {}
 
     /**
-     * Returns how often to record a {@linkplain MeterListener#measured sampled} value. The cap keeps the call fast;
-     * beyond 64,000 calls a second, the histogram has too few values, but the right distribution.
+     * Returns how many times to record a {@linkplain MeterListener#measured sampled} value. The number is capped to
+     * keep the call fast. Above 64,000 calls per second, the histogram therefore has too few values, but still the
+     * correct distribution.
      */
     public static int recordings(int times) {
         return Math.min(times, MAX_RECORDINGS);

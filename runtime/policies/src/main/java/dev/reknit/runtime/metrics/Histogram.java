@@ -7,13 +7,14 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How values are distributed, from 0 to {@link Long#MAX_VALUE}, with a relative error of at most 1/32.
+ * A histogram of values from 0 to {@link Long#MAX_VALUE}, with a relative error of at most 1/32.
  *
- * <p>The buckets are log-linear: each power of two is cut into 16 equal parts, and below 16 each value has its own.
- * So a bucket is at most 1/16 of its lower end wide, and its middle at most 1/32 away from any value in it. This is
- * the idea of HdrHistogram (G. Tene, 2012), with 4 bits of precision. There are 976 buckets; a row of 16 is
- * allocated when the first value falls into it, so durations between a microsecond and a second need 2.6 kB. Recording
- * is one atomic add in a bucket and two adds in striped cells; it takes no lock and waits for nobody.
+ * <p>The buckets are log-linear: each power of two is divided into 16 equal parts, and each value below 16 has its own
+ * bucket. The width of a bucket is therefore at most 1/16 of its lower bound, and its midpoint is within 1/32 of any
+ * value in the bucket. This is the idea of HdrHistogram (G. Tene, 2012), with 4 bits of precision. There are 976
+ * buckets. A row of 16 buckets is allocated when the first value falls into it, so durations between a microsecond and
+ * a second need 2.6 kB. Recording takes one atomic add in a bucket and two adds in striped cells; it takes no lock and
+ * never blocks.
  *
  * @hidden Internal; not part of the API.
  */

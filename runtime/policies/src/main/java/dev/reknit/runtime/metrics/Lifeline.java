@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Records when a component fails and recovers, in total and for any window of up to a day. For the windows, it keeps a
- * snapshot from before the first change in each minute, so a component that never fails costs nothing. Times are
- * arguments. Thread-safe.
+ * Records when a component fails and recovers, in total and for any window of up to a day. To compute windows, it takes
+ * a snapshot before the first change in each minute, so a component that never fails costs nothing. Callers pass in the
+ * current time. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -74,7 +74,7 @@ public final class Lifeline {
         this.markedUntil = now;
     }
 
-    /** Whether it has failed, and not worked since. */
+    /** Returns whether the component has failed and has not recovered since. */
     public boolean isDown() {
         return down;
     }
@@ -101,7 +101,10 @@ public final class Lifeline {
         failures.increment();
     }
 
-    /** Threads may arrive in a different order than they read the clock. */
+    /**
+     * Records a change between up and down. The time may precede that of the last change, because threads can arrive in
+     * a different order than they read the clock.
+     */
     private synchronized void change(boolean fails, long at) {
         if (down == fails) {
             return;

@@ -30,7 +30,7 @@ public final class Meter {
 
     /** The type, and the values of its tags. */
     record Id(MeterType type, List<String> tags) {
-        // Written out, because linking the generated methods would slow down start-up.
+        // Written by hand, because linking the record's generated methods would slow down start-up.
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Id that && (type == that.type || type.equals(that.type)) && tags.equals(that.tags);
@@ -92,7 +92,7 @@ public final class Meter {
         return !instruments.isEmpty();
     }
 
-    /** As exporters commonly write it: <code>name{key="value"}</code>. */
+    /** Returns the meter in the notation that exporters commonly use: <code>name{key="value"}</code>. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder(id.type.name());

@@ -5,18 +5,18 @@ package dev.reknit.runtime.metrics;
  * they should be quick. Exceptions are logged and otherwise ignored.
  */
 public interface MeterListener {
-    /** A meter can be read from now on. */
+    /** Reports a new meter, which can be read from now on. */
     void added(Meter meter);
 
     /** Reports that a meter's source is gone; it now reads 0. */
     default void removed(Meter meter) {}
 
     /**
-     * Reports a value recorded in a histogram, for exporters that keep their own. Called concurrently, on the threads
-     * of the calls, but not for calls that the listener itself makes.
+     * Reports a value recorded in a histogram, for exporters that keep their own histograms. Called concurrently on the
+     * threads of the measured calls, but not for guarded calls that the listener itself makes.
      *
-     * @param value in the unit of the meter's type
-     * @param times how many values it stands for, since not every call is {@linkplain Sampling timed}
+     * @param value the value, in the unit of the meter's type
+     * @param times the number of calls that the value represents, since not every call is {@linkplain Sampling timed}
      */
     default void measured(Meter meter, long value, int times) {}
 

@@ -29,15 +29,18 @@ public final class MeterSet {
     private final Metrics metrics;
     private final String subject;
 
-    /** By the meter's name, followed by the values of its tags after the first. */
+    /** The instruments, keyed by the meter's name followed by the values of all tags except the first. */
     private final Map<List<String>, Instrument> instruments = new ConcurrentHashMap<>();
 
     private final Map<String, MeterType> types = new ConcurrentHashMap<>();
 
-    /** By the counters that they add to, so that successive plans share them. */
+    /** The success counts, keyed by the counters that they add to, so that successive plans share them. */
     private final Map<List<Counter>, SuccessCount> successes = new ConcurrentHashMap<>();
 
-    /** By their classes. Guarded by {@link #metrics}, whose lock readers hold and new instruments need. */
+    /**
+     * The pending tasks that add gauges, keyed by task class. Guarded by {@link #metrics}, because readers already hold
+     * that lock and adding an instrument requires it.
+     */
     private final Map<Class<?>, Consumer<MeterSet>> deferred = new HashMap<>();
 
     private volatile boolean read;
@@ -92,8 +95,8 @@ public final class MeterSet {
     }
 
     /**
-     * Runs a task that adds gauges before the set is first read, or now if it has been. It replaces a waiting task of
-     * the same class.
+     * Runs a task that adds gauges just before the set is first read, or immediately if the set has already been read.
+     * The task replaces any pending task of the same class.
      */
     public void whenRead(Consumer<MeterSet> gauges) {
         synchronized (metrics) {
@@ -151,7 +154,10 @@ public final class MeterSet {
         return known;
     }
 
-    /** Returns null also if the record has not been needed yet, so that no outage is in progress. */
+    /**
+     * Returns the record of outages without creating it. Returns null if outages are not watched, or if the record has
+     * not been needed yet, in which case no outage is in progress.
+     */
     @Nullable
     Outages existingOutages() {
         return outages;
@@ -196,14 +202,14 @@ public final class MeterSet {
         return added;
     }
 
-    /** Marks the set as shown, and returns whether it was not before. */
+    /** Marks the set as shown, and returns true if it had not been shown before. */
     boolean becomesShown() {
         boolean before = shown;
         shown = true;
         return !before;
     }
 
-    /** Passes on each instrument with its identity. All readings go through this method. */
+    /** Passes each instrument and its identity to the given consumer. All readings go through this method. */
     void each(BiConsumer<Meter.Id, Instrument> to) {
         addDeferred();
         instruments.forEach((key, instrument) -> {
@@ -216,7 +222,8 @@ public final class MeterSet {
     private void addDeferred() {
         if (!read) {
             synchronized (metrics) {
-                // Cleared first, because adding a gauge reads the set again if there is a subscriber.
+                // Clear the pending tasks before running them, because adding a gauge reads the set again if there is a
+                // subscriber.
                 List<Consumer<MeterSet>> due = List.copyOf(deferred.values());
                 deferred.clear();
                 due.forEach(each -> each.accept(this));

@@ -12,11 +12,11 @@ import java.util.List;
 public record MeterType(String name, Kind kind, Unit unit, List<String> tags, String description) {
     /** How a meter is read. */
     public enum Kind {
-        /** Only ever goes up, by {@link Meter#value()}. */
+        /** A value that only increases. Read it with {@link Meter#value()}. */
         COUNTER,
-        /** The present state, by {@link Meter#value()}. */
+        /** A value that reflects the current state. Read it with {@link Meter#value()}. */
         GAUGE,
-        /** How values are distributed, by {@link Meter#distribution()}. */
+        /** A distribution of values. Read it with {@link Meter#distribution()}. */
         HISTOGRAM
     }
 

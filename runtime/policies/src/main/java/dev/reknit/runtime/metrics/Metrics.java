@@ -99,7 +99,7 @@ public final class Metrics {
         }
     }
 
-    /** Ends all outages, because no success may be reported that would end them. */
+    /** Ends all outages, because the successes that would normally end them may no longer be reported. */
     private void endOutages() {
         for (WeakReference<MeterSet> each : sets) {
             MeterSet set = each.get();
@@ -110,7 +110,7 @@ public final class Metrics {
         }
     }
 
-    /** Whether calls that succeed at once are counted now, and time is measured. */
+    /** Returns whether first-attempt successes are currently counted and attempts are timed. */
     public boolean countsSuccesses() {
         return counting;
     }
@@ -176,7 +176,8 @@ public final class Metrics {
     }
 
     /**
-     * Announces a set's new instruments to the subscribers. Without any, its meters are created at the next reading.
+     * Announces a set's new instruments to the subscribers. If there are no subscribers, the set's meters are created
+     * at the next reading.
      */
     synchronized void changed(MeterSet set) {
         if (!subscribers.isEmpty()) {
@@ -222,7 +223,10 @@ public final class Metrics {
         }
     }
 
-    /** Skips the values that a listener's own calls record, which would recurse endlessly. */
+    /**
+     * Passes a recorded value to the listeners. Values recorded by a listener's own calls are skipped, because they
+     * would cause endless recursion.
+     */
     private void measured(Meter meter, long value, int times) {
         if (subscribers.isEmpty() || MEASURED.get() != null) {
             return;

@@ -4,8 +4,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The outages of a method: each lasts from a call that failed for its caller to the next that succeeded. The end is
- * known only while successes are counted; otherwise each failed call counts as one failure. Thread-safe.
+ * The outages of a method. An outage begins with a call whose caller sees a failure, and ends with the next successful
+ * call. The end is known only while successes are counted; otherwise each failed call counts as one failure.
+ * Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */

@@ -4,10 +4,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 
 /**
- * Selects the calls of a method to time, because reading the clock twice costs more than the rest of a successful call.
- * Up to a thousand calls a second, all are selected. Beyond that, about as many are selected at random, each with a
- * weight that stands for the skipped ones. The choice is made before a call begins, so failures and successes keep
- * their proportions. Thread-safe.
+ * Selects which calls of a method are timed. Sampling is needed because reading the clock twice costs more than the
+ * rest of a successful call. Up to a thousand calls per second, all calls are selected. At higher rates, about a
+ * thousand per second are selected at random, each with a weight that accounts for the skipped calls. The choice is
+ * made before a call begins, so failures and successes keep their proportions. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -21,7 +21,10 @@ public final class Sampling {
     private final Metrics metrics;
     private final LongSupplier nanoTime;
 
-    /** Picks calls whose random number has none of these bits. Not volatile: a thread may see a change late. */
+    /**
+     * A call is selected if its random number has none of these bits set. Not volatile, since it is acceptable for a
+     * thread to see a change late.
+     */
     private int mask;
 
     /** When the window began, and how many were picked since; guarded by this. */

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the calls of one plan that succeed on the fast path. Each adds one to a {@link Counter} of every policy, so a
- * single count serves them all. Thread-safe.
+ * Counts the calls of one plan that succeed on the fast path. Each such call would add one to a {@link Counter} of
+ * every policy, so those counters share this single count. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */

@@ -6,11 +6,12 @@ import java.lang.invoke.VarHandle;
 
 /**
  * A fixed-window limit. While permits remain, a call takes one without reading the clock, because the end of the window
- * could only add permits. A call that finds none reads the clock, and starts the next window at that moment if the
- * current one has ended. Windows therefore start at least one length apart, each admits at most its permits, and a call
- * is rejected only if they were used up less than one length after its window began.
+ * could only add permits. A call that finds no permit reads the clock and, if the current window has ended, starts the
+ * next window at that moment. Windows therefore start at least one window length apart, and no window admits more than
+ * its permits. A call is rejected only if the permits are used up and less than one window length has passed since the
+ * window began.
  *
- * <p>Lock-free. It allocates one object for each exhausted window.
+ * <p>Lock-free. Allocates one object for each exhausted window.
  */
 final class FixedLimit implements Limit {
     private volatile RateLimitSettings settings;
@@ -37,7 +38,7 @@ final class FixedLimit implements Limit {
                 Thread.onSpinWait();
                 continue;
             }
-            // Read after the window, which therefore began earlier.
+            // Read the clock after reading the window, so that the window cannot have begun later than now.
             long now = clock.nanoTime();
             long elapsed = now - window.begin;
             if (window.nanos > 0 && elapsed >= 0 && elapsed < window.nanos) {
@@ -91,7 +92,10 @@ final class FixedLimit implements Limit {
 
     /** A window. Once exhausted, it never gets more permits. */
     private static final class Window {
-        /** So negative that the decrements of rejected calls can neither reach it nor wrap around from it. */
+        /**
+         * Marks a sealed window. The value is so negative that the decrements made by rejected calls can neither reach
+         * it nor wrap around from it.
+         */
         private static final int SEALED = Integer.MIN_VALUE / 2;
 
         private static final VarHandle LEFT;

@@ -20,7 +20,7 @@ final class KeyedLimiters extends KeyedStates<RateLimiter> implements RateLimitS
         nextSweepNanos = clock.nanoTime();
     }
 
-    /** Admits a call if its key is known and that needs no clock. */
+    /** Admits a call if its key is already known and the decision does not require reading the clock. */
     boolean takeQuickly(Object key) {
         RateLimiter known = find(key);
         return known != null && known.takeQuickly() && !known.isRetired();

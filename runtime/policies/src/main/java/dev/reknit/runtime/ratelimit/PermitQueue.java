@@ -8,10 +8,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The calls that wait for a permit of one limiter, in the order of arrival. One timer hands out permits as they become
- * available. Nothing is reserved ahead, so a cancelled call uses no permit, and changed settings apply to waiting calls.
+ * The calls that wait for a permit of one limiter, in order of arrival. One timer hands out permits as they become
+ * available. No permits are reserved in advance, so a cancelled call uses no permit, and changed settings apply to
+ * waiting calls.
  *
- * <p>A call joins only if the calls ahead leave it a permit in time, which bounds the queue. Guarded by the limiter.
+ * <p>A call joins the queue only if it can get a permit in time after the calls ahead of it are served. This bounds the
+ * queue. Guarded by the limiter.
  */
 final class PermitQueue {
     private final RateLimiter limiter;
@@ -77,7 +79,7 @@ final class PermitQueue {
         var unused = request.whenComplete((outcome, cancelled) -> withdraw(request));
     }
 
-    /** Hands out the available permits, and rejects the calls for which the next one comes too late. */
+    /** Hands out the available permits, and rejects the calls whose deadline comes before the next permit. */
     void drain() {
         synchronized (limiter) {
             timer.cancel();
@@ -118,7 +120,7 @@ final class PermitQueue {
         });
     }
 
-    /** Completes a request in a task of its own, because that runs the body of an asynchronous method. */
+    /** Completes a request in a separate task, because completing it runs the body of an asynchronous method. */
     private void finish(CompletableFuture<Long> request, long outcome) {
         withdraw(request);
         scheduler.schedule(0, () -> request.complete(outcome));

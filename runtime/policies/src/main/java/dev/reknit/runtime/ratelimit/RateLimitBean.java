@@ -10,7 +10,7 @@ final class RateLimitBean implements Managed, RateLimitMXBean {
         this.limiter = limiter;
     }
 
-    /** Follows a change of scope. */
+    /** Switches this bean to another limiter after the scope of the rate limit has changed. */
     void show(RateLimitState current) {
         limiter = current;
     }

@@ -162,7 +162,7 @@ final class RateLimitPolicy implements Policy {
     /** Pauses the limit if the outcome of an attempt asks for a delay. */
     void ended(Run run) {
         Throwable failure = run.failure();
-        // The delay of another local limit is no request of the callee.
+        // Do not pause for a rejection by another local rate limit, because the callee did not request that delay.
         if (!pauses || (failure != null && FailureMatcher.isCausedBy(failure, RateLimitException.class))) {
             return;
         }

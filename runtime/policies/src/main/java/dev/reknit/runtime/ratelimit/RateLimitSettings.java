@@ -37,7 +37,10 @@ record RateLimitSettings(int value, long windowNanos, long minSpacingNanos, Rate
                 limit.type());
     }
 
-    /** Returns a lower bound of the time that further calls, which need a number of permits in all, take after the next. */
+    /**
+     * Returns a lower bound on how long a backlog of further calls takes after the next call. The arguments are the
+     * number of those calls and the total number of permits that they need.
+     */
     long backlogNanos(int calls, long ahead) {
         double byRate =
                 type == RateLimitType.SMOOTH ? (double) ahead * permitNanos() : (double) (ahead / value) * windowNanos;

@@ -30,7 +30,10 @@ public final class RateLimiter implements RateLimitState {
     /** Set while {@link #retire} decides, and permanently if it succeeds. */
     private volatile boolean retiring;
 
-    /** Whether the callee has asked for a pause that may not be over. Written under the lock, after its end. */
+    /**
+     * Whether the callee has requested a pause that may still be in effect. Written under the lock, after the end time
+     * of the pause has been written.
+     */
     private volatile boolean paused;
 
     private volatile long pausedUntilNanos;
@@ -39,7 +42,10 @@ public final class RateLimiter implements RateLimitState {
         this(settings, clock, false);
     }
 
-    /** Creates a limiter. That of a key starts small, and with all permits, as the idle one that it may replace had. */
+    /**
+     * Creates a limiter. A limiter for a key starts with little memory and with all permits available, because it may
+     * replace an idle limiter that also had all its permits.
+     */
     RateLimiter(RateLimitSettings settings, Clock clock, boolean keyed) {
         this.keyed = keyed;
         this.clock = clock;
@@ -61,7 +67,7 @@ public final class RateLimiter implements RateLimitState {
         }
     }
 
-    /** Admits a call if that needs no clock. False means that {@link #take} must decide. */
+    /** Admits a call if the decision does not require reading the clock. Returns false if {@link #take} must decide. */
     boolean takeQuickly() {
         FixedLimit quick = fixed;
         return quick != null && quick.takeQuickly();
@@ -126,8 +132,9 @@ public final class RateLimiter implements RateLimitState {
     }
 
     /**
-     * Takes this limiter out of use if it is idle. It sets the flag and then reads the limit; a caller takes a permit
-     * and then reads the flag. So either the permit prevents the retirement, or the caller takes another elsewhere.
+     * Retires this limiter if it is idle. This method sets the {@code retiring} flag and then reads the limit, whereas
+     * a call takes a permit and then reads the flag. So either the permit prevents the retirement, or the call sees the
+     * flag and takes a permit from another limiter.
      */
     synchronized boolean retire() {
         retiring = true;

@@ -22,7 +22,10 @@ final class RollingLimit implements Limit {
     /** The size of the ring, if the limit is not lower. It doubles when more calls than that fall into one window. */
     private int capacity;
 
-    /** Set by the first call that needs several permits. All calls then take the lock, so that none gets in between. */
+    /**
+     * Set by the first call that needs several permits. From then on all calls take the lock, so that no call can take
+     * a turn between the turns of a multi-permit call.
+     */
     private volatile boolean weighted;
 
     RollingLimit(RateLimitSettings settings, int capacity) {
@@ -39,7 +42,8 @@ final class RollingLimit implements Limit {
         weighted = true;
         Ring ring = current;
         int permits = Math.min(wanted, ring.settings.value());
-        // The latest turn that must have left the window. One that the ring has dropped has left it.
+        // Find the latest turn that must have left the window for these permits to be available. A turn that is no
+        // longer in the ring has already left the window.
         long back = ring.settings.value() - permits + 1L;
         if (back <= Math.min(ring.head, ring.size())) {
             long elapsed = Ring.between(ring.word(ring.head - back), clock.nanoTime());
@@ -67,7 +71,7 @@ final class RollingLimit implements Limit {
             } else if (Ring.isTaken(oldest, ring.round(turn))) {
                 ring.moveOn(turn);
             } else if (turn == ring.head) {
-                // Read after the word, so none of the times in the ring is later.
+                // Read the clock after the word, so that no time in the ring is later than now.
                 long now = clock.nanoTime();
                 long elapsed = Ring.between(oldest, now);
                 if (turn < ring.size() || elapsed >= ring.settings.windowNanos()) {
@@ -136,7 +140,10 @@ final class RollingLimit implements Limit {
         final RateLimitSettings settings;
         final long acceptedBefore;
 
-        /** Times shifted left by one, and the lowest bit of the round in which they were taken. */
+        /**
+         * The ring's entries. Each holds a time shifted left by one bit, and in bit 0 the lowest bit of the round in
+         * which the turn was taken.
+         */
         private final long[] words;
 
         /** The word that the seal replaced. */
@@ -211,7 +218,10 @@ final class RollingLimit implements Limit {
             return copy;
         }
 
-        /** One time in 146 years would equal the seal. It is moved back by a nanosecond, never forward. */
+        /**
+         * Encodes a time and a round as a ring entry. Once in 146 years the result would equal the seal value; that
+         * time is moved back by a nanosecond, never forward.
+         */
         private static long word(long time, long round) {
             long word = time << 1 | (round & 1);
             return word == SEALED ? word - 2 : word;

@@ -88,7 +88,10 @@ final class SmoothLimit implements Limit {
             full = new AtomicLong(time(now + fillNanos - (long) (permits * permitNanos)));
         }
 
-        /** One time in 584 years would equal the seal, and is moved back by a nanosecond. */
+        /**
+         * Returns a time that differs from the seal value. Once in 584 years a time equals that value, and is then
+         * moved back by a nanosecond.
+         */
         static long time(long time) {
             return time == SEALED ? time - 1 : time;
         }

@@ -3,8 +3,8 @@ package dev.reknit.runtime.ratelimit;
 import dev.reknit.runtime.time.Clock;
 
 /**
- * Adds a minimum spacing between calls to another limit. A call that may be admitted takes a lock, because both
- * conditions must change together, and spaced calls rarely contend.
+ * Adds a minimum spacing between calls to another limit. A call that may be admitted takes a lock, because the spacing
+ * and the underlying limit must be updated atomically. Spaced calls rarely contend for that lock.
  */
 final class SpacedLimit implements Limit {
     private final Limit limit;

@@ -58,7 +58,10 @@ record Agreement(@Nullable OwnerMethod method, double tolerance, BiPredicate<Obj
                         .allMatch(i -> areNear(Array.get(one, i), Array.get(other, i)));
     }
 
-    /** A double cannot distinguish large integers. */
+    /**
+     * Returns whether two numbers are within the tolerance. Exact numbers are compared as decimals, because a double
+     * cannot distinguish large integers.
+     */
     private boolean differLittle(Number a, Number b) {
         return isExact(a) && isExact(b)
                 ? new BigDecimal(a.toString())

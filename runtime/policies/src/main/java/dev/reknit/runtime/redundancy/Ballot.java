@@ -12,12 +12,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers of one call to several instances, and which of them has a majority: more than half of the votes that all
- * instances of the group have, those included that were not asked. So a group of which some are ejected needs more
- * agreement, never less. Used by one thread at a time.
+ * Collects the answers of several instances to one call, and determines which answer has a majority. A majority is more
+ * than half of the votes of all instances in the group, including instances that were not called. Ejecting instances
+ * therefore never lowers the number of votes required. Used by one thread at a time.
  *
- * <p>Each answer is supported by all that agree with it. That matters where agreement is not transitive, as it is with
- * a tolerance: of 1.0, 1.1 and 1.2, which may differ by 0.1, the second has all votes.
+ * <p>Each answer is supported by all answers that agree with it. This matters when agreement is not transitive, as with
+ * a tolerance: if the answers are 1.0, 1.1 and 1.2 and the tolerance is 0.1, then 1.1 gets all votes.
  */
 final class Ballot {
     private final Agreement agreement;
@@ -55,7 +55,7 @@ final class Ballot {
             return failure;
         }
 
-        /** On one line, cut if it is long. */
+        /** Returns the answer as a single line of text, truncated if it is long. */
         String text() {
             if (failure != null) {
                 return Fields.describe(failure);
@@ -110,7 +110,7 @@ final class Ballot {
         return null;
     }
 
-    /** Whether an answer may get a majority by votes that are still to come. */
+    /** Returns whether any answer can still reach a majority with the outstanding votes. */
     boolean isOpen(double toCome) {
         double most = 0;
         for (Vote each : votes) {

@@ -57,7 +57,9 @@ final class Choice {
         }
     }
 
-    /** Ends when the rest of a stream does, or at once if there is none. */
+    /**
+     * Releases the member when the rest of a streamed result has completed, or immediately if there is no such stream.
+     */
     void endAfter(@Nullable CompletableFuture<?> rest) {
         if (rest == null) {
             ended();
@@ -66,7 +68,10 @@ final class Choice {
         }
     }
 
-    /** Returns true once: the caller's deadline and the member's answer must not both count. */
+    /**
+     * Returns true on the first call only, so that the attempt is not counted against the member twice: once for the
+     * caller's deadline and once for the member's answer.
+     */
     boolean judge() {
         return !judged.getAndSet(true);
     }

@@ -138,7 +138,10 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         }
     }
 
-    /** Attempts that end at once do not pile up on the stack: the loop further up begins the next. */
+    /**
+     * Starts the waiting attempts. Does nothing if this thread is already in this method, whose loop then starts them,
+     * so that attempts that end immediately do not deepen the stack.
+     */
     private void beginWaiting() {
         Thread current = Thread.currentThread();
         if (waiting.isEmpty() || beginners.contains(current)) {
@@ -261,7 +264,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
                 judge(attempt, value, failover.assess(attempt.choice, value, thrown));
             }
         } finally {
-            // Last, because a late vote must be compared before it is closed.
+            // Track the result last, because tracking may close it, and a late vote must be compared first.
             run.track(value);
         }
     }
@@ -308,8 +311,8 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     }
 
     /**
-     * An instance got no thread, usually because its earlier calls hang. Others are tried, whatever {@code failOn}
-     * says.
+     * Handles an attempt for which no thread was available, usually because earlier calls of the instance hang. Other
+     * instances are tried regardless of {@code failOn}.
      */
     private void notStarted(Attempt attempt, RuntimeException reason) throws Throwable {
         if (!(reason instanceof BulkheadException)) {

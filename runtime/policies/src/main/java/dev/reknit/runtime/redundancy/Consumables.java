@@ -15,14 +15,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments that an attempt consumes: input streams, buffers and outputs. The next instance must find them as the
- * first did, or it would acknowledge half an upload. Used by one thread at a time.
+ * The arguments that an attempt consumes: input streams, buffers and outputs. The next instance must receive them in
+ * the same state as the first instance did; otherwise it could acknowledge half an upload. Used by one thread at a
+ * time.
  */
 final class Consumables {
     private final Inputs inputs;
     private final List<Runnable> buffers = new ArrayList<>(0);
 
-    /** Why no further attempt can be made; null if nothing is known against it. */
+    /** The reason why no further attempt can be made; null if no such reason is known. */
     private volatile @Nullable String spent;
 
     Consumables(Class<?>[] declared, @Nullable Object[] arguments) {
@@ -39,7 +40,7 @@ final class Consumables {
         }
     }
 
-    /** Whether a method has such parameters. */
+    /** Returns whether a method has parameters that an attempt consumes. */
     static boolean areOf(Method method) {
         return Arrays.stream(method.getParameterTypes())
                 .anyMatch(each -> ReadOnce.isReadOnce(each) || Buffer.class.isAssignableFrom(each) || isOutput(each));

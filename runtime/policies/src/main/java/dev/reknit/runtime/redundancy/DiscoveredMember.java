@@ -14,7 +14,7 @@ final class DiscoveredMember {
     private final MemberId id;
     private final Environment environment;
 
-    /** One for the list, and one for each running call of any pool. */
+    /** The reference count: one reference for the member list, and one for each running call of any pool. */
     private final AtomicInteger references = new AtomicInteger(1);
 
     private final boolean owned;
@@ -36,7 +36,10 @@ final class DiscoveredMember {
         return id;
     }
 
-    /** Returns whether calls must be counted, because it will be closed. */
+    /**
+     * Returns whether this object is responsible for closing the instance, in which case its running calls must be
+     * counted.
+     */
     boolean isOwned() {
         return owned;
     }

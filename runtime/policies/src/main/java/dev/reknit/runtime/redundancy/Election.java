@@ -43,7 +43,7 @@ final class Election {
     /** The instances that have agreed with the majority. */
     private final BitSet agreeing = new BitSet();
 
-    /** The instances that were called, and have not thrown. */
+    /** The instances that were called, and have not thrown an exception. */
     private final BitSet made = new BitSet();
 
     Election(Failover failover, ConcurrentCall call) {
@@ -178,7 +178,7 @@ final class Election {
         if (votes == null) {
             return;
         }
-        // A failure that would reach the caller at once is an answer like any other.
+        // An exception that would be passed straight to the caller counts as a vote, just like a result.
         if (failed == null || plan.rule().passesOn(failover.target().classification(), failed)) {
             Vote vote =
                     new Vote(choice, failover.weight(choice.index()), value, failed == null ? null : failed.failure());

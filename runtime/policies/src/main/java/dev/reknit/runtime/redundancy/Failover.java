@@ -45,12 +45,15 @@ final class Failover {
     /** The outcome for the caller if no member is left. */
     private @Nullable FailedAttempt last;
 
-    /** Whether the deadline had not passed before the call began; otherwise no member is to blame for it. */
+    /**
+     * Whether the deadline was still ahead when the call began. If it had already passed, no member is blamed for
+     * exceeding it.
+     */
     private boolean hadTime = deadline.leftNanos() > 0;
 
     private int turn;
 
-    /** Null during a first attempt that needs none. */
+    /** The state of the call on the slow path. Null during a first attempt that does not need it. */
     private volatile @Nullable Run run;
 
     /** Why the remaining members cannot be tried; null if they can. */
@@ -70,7 +73,7 @@ final class Failover {
 
     /** Takes over from a direct call, and returns its member. */
     Choice resume(Slot slot, int ownTurn) {
-        // A direct call checks only its own member against the source.
+        // Refresh the roster, because a direct call checks only its own member against the source.
         roster = Objects.requireNonNullElse(group.present(), slot.roster());
         turn = ownTurn;
         hadTime = true;
@@ -100,7 +103,10 @@ final class Failover {
         return arguments;
     }
 
-    /** Waits for the first list of members and their first probes, or returns a future for a caller that must not. */
+    /**
+     * Waits for the first list of members and their first probes. For an asynchronous caller, which must not block,
+     * returns a future instead.
+     */
     @Nullable
     CompletableFuture<?> awaitMembers() {
         if (!target.asynchronous()) {
@@ -119,7 +125,7 @@ final class Failover {
     @Nullable
     Object invoke(Choice choice) throws Throwable {
         Run begun = run;
-        // The voters are not rivals: each is meant to execute the call.
+        // In a vote, every instance is meant to execute the call, so the attempts are not treated as competing.
         Object result = begun == null || plan.strategy() == Strategy.VOTE
                 ? target.invoker().invoke(choice.instance(), arguments)
                 : PooledMethod.attempt(
@@ -178,7 +184,9 @@ final class Failover {
         }
     }
 
-    /** Members may have been replaced, and closed, during an attempt. */
+    /**
+     * Switches to the latest discovered roster, because members may have been replaced and closed during an attempt.
+     */
     private void followDiscovery() {
         Roster latest = group.discovery() == null ? null : group.present();
         if (latest != null && latest != roster) {
@@ -339,7 +347,10 @@ final class Failover {
         }
     }
 
-    /** Counts a failure of the member if it has used up the caller's deadline, and returns that. Thread-safe. */
+    /**
+     * Counts a failure against the member if it has used up the caller's deadline, and returns whether it has.
+     * Thread-safe.
+     */
     boolean blameIfOverdue(Choice choice) {
         boolean overdue = hadTime && deadline.leftNanos() == 0;
         if (overdue && choice.judge()) {
@@ -349,7 +360,10 @@ final class Failover {
         return overdue;
     }
 
-    /** Watches an asynchronous attempt: the caller's timeout cancels only the last of a chain of stages. */
+    /**
+     * Watches the caller's deadline for an asynchronous attempt. This is necessary because the caller's timeout cancels
+     * only the last stage of a chain.
+     */
     Cancellable watchDeadline(Choice choice) {
         return deadline == Deadline.NONE || !hadTime
                 ? () -> {}

@@ -11,11 +11,11 @@ import java.net.SocketException;
 import java.util.Arrays;
 
 /**
- * Decides which failures cause a failover to the next instance or alternate. An {@link InterruptedException} never
- * does, nor any failure on an interrupted caller's thread, which was asked to stop. Nor does an
- * {@link OutcomeUnknownException}: the call may have taken effect.
+ * Decides which failures cause a failover to the next instance or alternate. There is never a failover after an
+ * {@link InterruptedException}, or after any failure while the caller's thread is interrupted, because that thread was
+ * asked to stop. There is also none after an {@link OutcomeUnknownException}, because the call may have taken effect.
  *
- * @param matcher selects among the other failures
+ * @param matcher selects among the remaining failures
  */
 record FailoverRule(FailureMatcher matcher) {
     static FailoverRule of(Redundant redundant) {
@@ -50,7 +50,7 @@ record FailoverRule(FailureMatcher matcher) {
                                 && !each.getName().startsWith("java.sql."));
     }
 
-    /** Returns whether an exception leaves open that the member has responded at all. */
+    /** Returns whether an exception may come from the transport, so that the member may not have responded at all. */
     static boolean isOfTransport(Throwable failure) {
         return failure instanceof Error
                 || FailureMatcher.isCausedBy(failure, IOException.class)

@@ -35,14 +35,14 @@ final class Failures {
         failures.clear();
     }
 
-    /** Attaches them to the failure that ended the call. */
+    /** Attaches the recorded failures, as suppressed exceptions, to the failure that ended the call. */
     void attachTo(Throwable end) {
         for (InstanceFailure each : failures) {
             Suppressed.add(end, each.failure());
         }
     }
 
-    /** The exception that says that all failed. */
+    /** Creates the exception that reports that all instances have failed. */
     AllInstancesFailedException allFailed(String what) {
         String listed = failures.stream()
                 .limit(MAX_LISTED)

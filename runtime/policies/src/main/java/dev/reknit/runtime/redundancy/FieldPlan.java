@@ -66,7 +66,7 @@ final class FieldPlan {
     /** Null for the replicas of a class, which the durable module calls. */
     private final @Nullable GuardedField field;
 
-    /** The state of the configuration for which this plan is in force. */
+    /** The configuration version for which this plan is valid. */
     private volatile int version;
 
     private final PoolWarnings warnings = new PoolWarnings(this);
@@ -77,9 +77,9 @@ final class FieldPlan {
     /**
      * A method of the interface.
      *
-     * @param asynchronous whether its result is a stage, and the call lasts until that completes
-     * @param key the index of the parameter with {@link Key}; -1 for none
-     * @param tested whether its results may be what {@code accept} takes
+     * @param asynchronous whether its result is a stage, and the call lasts until that stage completes
+     * @param key the index of the parameter annotated with {@link Key}; -1 for none
+     * @param tested whether its results may have the type that the {@code accept} method takes
      * @param consumes whether it has {@link Consumables}
      */
     record Target(
@@ -225,7 +225,7 @@ final class FieldPlan {
         return site;
     }
 
-    /** Puts the plan in force for a state of the configuration. */
+    /** Activates this plan for the given configuration version. */
     void activate(int configurationVersion) {
         if (budget != null) {
             budget.activate();
@@ -313,7 +313,10 @@ final class FieldPlan {
         return health;
     }
 
-    /** When instances are ejected for failing more often than others; null for never. */
+    /**
+     * Returns the settings for ejecting instances that fail more often than the others, or null if such instances are
+     * never ejected.
+     */
     SuccessRates.@Nullable Settings outliers() {
         return outliers;
     }
@@ -454,7 +457,10 @@ final class FieldPlan {
         }
     }
 
-    /** The type of a result may be known at run time only, as that of a generic method. */
+    /**
+     * Returns whether a method's results may have the type that {@code accept} takes. The actual type may be known only
+     * at run time, as with a generic method.
+     */
     private boolean isTested(Method method, boolean asynchronous) {
         if (accept == null) {
             return false;

@@ -67,7 +67,10 @@ public abstract class Front {
         return AttemptMark.isUsed() ? ((Slot) slot).plan().firstAttempts() : null;
     }
 
-    /** Throws, for {@link #failed}, if a result is classified as anything but an answer. */
+    /**
+     * Throws an exception unless the result is classified as an answer. The generated method passes that exception to
+     * {@link #failed}.
+     */
     protected final void reknit$check(@Nullable Object result, Object slot, int method) {
         FieldPlan plan = ((Slot) slot).plan();
         plan.look(methods[method], result);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The members behind a redundant field of one object. A call goes directly to the member that the {@link Rotation}
- * picks; a {@link PoolCall} takes over if it needs more. Thread-safe.
+ * picks. A {@link PoolCall} takes over if a direct call is not sufficient. Thread-safe.
  */
 final class Group implements InvocationHandler {
     private static final Object[] NO_ARGUMENTS = {};
@@ -121,7 +121,10 @@ final class Group implements InvocationHandler {
         }
     }
 
-    /** Returns whether a timeout has interrupted this thread, as after a member that ignored the interrupt. */
+    /**
+     * Returns whether a timeout has interrupted this thread. This can be true after a successful call, if the member
+     * ignored the interrupt.
+     */
     static boolean isOverdue() {
         return Thread.currentThread().isInterrupted() && Deadline.remainingNanos(Environment.current()) == 0;
     }
@@ -155,7 +158,7 @@ final class Group implements InvocationHandler {
         GroupHealth known = health;
         if (known == null) {
             known = createHealth(plan);
-            // Not under the lock: an observer may query this group.
+            // Runs outside the lock, because an observer may query this group.
             known.numbers().reportOnce(plan.site().owner(), Environment.current());
             prober.restart(plan);
         } else if (known.adopt(plan)) {
@@ -224,7 +227,7 @@ final class Group implements InvocationHandler {
                 return before;
             }
             GroupHealth judge = health(plan);
-            // Not under the lock: it asks the application for ids.
+            // Build the roster outside the lock, because doing so calls application code to get the ids.
             Roster made = Roster.of(
                     all,
                     listing,
@@ -240,7 +243,10 @@ final class Group implements InvocationHandler {
                 prober.joined(plan, made, before);
                 return made;
             }
-            given = members != null ? members : all; // A stream cannot be read again.
+            given = members != null
+                    ? members
+                    : all; // Reuse the instances already read, because the source may be a stream, which cannot be read
+                           // again.
         }
     }
 
