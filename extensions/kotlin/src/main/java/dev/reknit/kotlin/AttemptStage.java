@@ -74,7 +74,7 @@ final class AttemptStage extends CompletableFuture<@Nullable Object> implements 
             job.completeExceptionally(failure);
         }
         job.invokeOnCompletion(cause -> {
-            // The cause is that of a child coroutine if one has failed.
+            // If a child coroutine has failed, the cause is its failure.
             Throwable reported = cause == null || cause instanceof CancellationException ? failure : cause;
             caller.dispatch(() -> end(outcome, reported));
             return Unit.INSTANCE;

@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A coroutine that awaits a guarded call. Each attempt is a coroutine with the caller's context and a job of its own.
  *
- * <p>Those jobs are not children of the caller's, which would then have to wait for attempts that have timed out.
+ * <p>These jobs are not children of the caller's job, which would then have to wait for attempts that have timed out.
  * Cancellation is forwarded instead. It reaches the policies only after the running attempts have ended, so locks and
- * permits stay held during cleanup. It also reaches them before the attempts' {@code CancellationException}, which
- * therefore never counts as a failure. Any other outcome of an attempt counts as usual, but no further attempt starts.
- * Thread-safe.
+ * permits stay held during cleanup. It also reaches the policies before the attempts' {@code CancellationException}
+ * does, so that exception never counts as a failure. Any other outcome of an attempt counts as usual, but no further
+ * attempt starts. Thread-safe.
  */
 final class Caller {
     private final Continuation<@Nullable Object> continuation;
@@ -115,7 +115,7 @@ final class Caller {
         synchronized (this) {
             cause = cancellation;
             if (cause != null && (result != null || reported)) {
-                return new CompletableFuture<>(); // The pending cancellation of the call completes it.
+                return new CompletableFuture<>(); // The pending cancellation of the call completes this stage.
             }
             running.add(attempt);
         }
@@ -145,7 +145,7 @@ final class Caller {
             report.run();
         }
         synchronized (this) {
-            running.remove(attempt); // Only now, so that a cancellation cannot overtake the outcome.
+            running.remove(attempt); // Removed only now, so that a cancellation cannot overtake the outcome.
         }
         finishCancellation();
     }
@@ -185,7 +185,8 @@ final class Caller {
         }
         call.cancel(true);
         withheld.forEach(Runnable::run);
-        // A resource that won the race is delivered, because nobody else would close it.
+        // A resource that was produced before the cancellation took effect is delivered, because nobody else would
+        // close it.
         var unused = call.whenComplete((value, failure) ->
                 resume(outcome(value, finished || value instanceof AutoCloseable ? failure : cause)));
     }

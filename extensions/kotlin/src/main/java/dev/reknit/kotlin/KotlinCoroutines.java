@@ -8,7 +8,8 @@ import kotlin.coroutines.intrinsics.IntrinsicsKt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The service through which the runtime runs suspend functions. The weaver accepts them if it finds this class.
+ * The service through which the runtime runs suspend functions. The weaver accepts suspend functions if it finds this
+ * class.
  *
  * @hidden Internal; not part of the API.
  */

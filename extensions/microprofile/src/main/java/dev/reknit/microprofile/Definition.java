@@ -93,7 +93,10 @@ final class Definition {
                 && !isOverridden();
     }
 
-    /** Returns whether a container can intercept the method. It invokes private observers and producers itself. */
+    /**
+     * Returns whether a container can intercept the method. This includes private observers and producers, which the
+     * container invokes itself.
+     */
     boolean isInterceptable() {
         int modifiers = method().getModifiers();
         boolean invokedByContainer = annotated.isAnnotationPresent(Produces.class)

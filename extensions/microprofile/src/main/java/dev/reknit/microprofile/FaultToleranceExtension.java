@@ -53,7 +53,7 @@ public class FaultToleranceExtension implements Extension {
         Annotation binding = SyntheticAnnotation.of(FaultToleranceInterceptor.Binding.class, Map.of());
         Definition.ANNOTATIONS.forEach(
                 each -> event.configureInterceptorBinding(each).add(binding));
-        // Annotated only here, so that a container which scans this jar finds no second interceptor.
+        // The class is annotated only here, so that a container that scans this jar finds no second interceptor.
         event.addAnnotatedType(FaultToleranceInterceptor.class, FaultToleranceInterceptor.class.getName())
                 .add(binding)
                 .add(SyntheticAnnotation.of(Interceptor.class, Map.of()))

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 class FaultToleranceInterceptor implements Serializable {
     private static final long serialVersionUID = 1;
 
-    @SuppressWarnings("serial") // CDI requires it to be serializable.
+    @SuppressWarnings("serial") // CDI requires this field's value to be serializable.
     private final BeanManager beans;
 
     private transient volatile @Nullable Map<Method, Operation> operations;

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 
 /** Compares generic types, with the type variables of supertypes replaced by the arguments that subtypes give. */
 final class Generics {
-    /** Resolved when they are added, so that no variable is ever replaced twice. */
+    /**
+     * The type arguments by variable. They are resolved when they are added, so that no variable is ever replaced
+     * twice.
+     */
     private final Map<Type, Resolved> variables = new HashMap<>();
 
     /** Each class precedes its superclass, and all classes precede the interfaces. */

@@ -41,7 +41,7 @@ final class HandlerRecovery implements Recovery {
         }
     }
 
-    /** Lets alternatives replace the named class, but not its ordinary subclasses. */
+    /** Finds the handler's bean. An alternative may replace the named class, but an ordinary subclass may not. */
     private @Nullable Bean<?> find(BeanManager beans) {
         Set<Bean<?>> candidates = new HashSet<>(beans.getBeans(type, Any.Literal.INSTANCE));
         if (candidates.stream().anyMatch(each -> each.getBeanClass() == type)) {

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the attempts and the fallback of an {@code @Asynchronous} method on worker threads. An attempt that returns a
- * stage lasts until that completes. One that returns a {@code Future} succeeds on return, with the future as its value.
+ * stage lasts until the stage completes. An attempt that returns a {@code Future} succeeds on return, with the future
+ * as its value.
  */
 final class Offloading {
     private final Method method;
@@ -72,7 +73,7 @@ final class Offloading {
         }
     }
 
-    /** A stage need not support {@code toCompletableFuture}. */
+    /** Copies the outcome of a stage to a new future, because a stage need not support {@code toCompletableFuture}. */
     private static CompletableFuture<@Nullable Object> adopt(CompletionStage<?> stage) {
         return forward(stage, new CompletableFuture<>());
     }

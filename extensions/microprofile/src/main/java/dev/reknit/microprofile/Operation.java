@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A bean's method with Reknit's counterparts of its MicroProfile annotations. Thread-safe. */
 final class Operation {
-    /** Maps each MicroProfile annotation to Reknit's, which has all its attributes under the same names. */
+    /**
+     * Maps each MicroProfile annotation to Reknit's counterpart, which has all of its attributes under the same names.
+     */
     private static final Map<Class<?>, Class<? extends Annotation>> COUNTERPARTS = Map.of(
             Fallback.class, dev.reknit.Fallback.class,
             Retry.class, dev.reknit.Retry.class,

@@ -24,7 +24,7 @@ public final class Publishers {
 
     /**
      * Guards a {@code Flux} until its first element. Unlike a woven method, a guard also releases its permits and locks
-     * then.
+     * at the first element.
      */
     @SuppressWarnings("unchecked") // as above
     public static <T> Flux<T> guard(Guard guard, Flux<T> source) {

@@ -25,7 +25,7 @@ final class CredentialsProviders {
             }
             return type.getConstructor().newInstance();
         } catch (ReflectiveOperationException | ClassCastException e) {
-            // Without the value: it may be a secret that was put into the wrong parameter.
+            // The message omits the value, which may be a secret that was put into the wrong parameter.
             throw new IllegalArgumentException(
                     S3Site.PROVIDER + " cannot be instantiated: " + e.getClass().getSimpleName()
                             + "; allowed: default, or the full name of a public AwsCredentialsProvider with a static create() or a constructor without parameters",

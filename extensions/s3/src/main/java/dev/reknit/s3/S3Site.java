@@ -33,10 +33,10 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * A site below a prefix of a bucket. The address names endpoint, region and credentials. No other host is
- * contacted, unless it chooses a credentials provider that does so.
+ * A site below a prefix of a bucket. The address names the endpoint, region and credentials. No other host is
+ * contacted, unless the address selects a credentials provider that contacts one.
  *
- * <p> The server has to honour {@code If-None-Match} when an object is put.
+ * <p>The server has to honour {@code If-None-Match} when an object is put.
  */
 final class S3Site implements Site {
     static final String ENDPOINT = "endpoint";

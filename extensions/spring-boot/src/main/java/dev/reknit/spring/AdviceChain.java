@@ -72,7 +72,7 @@ final class AdviceChain extends ReflectiveMethodInvocation {
     /** Runs advice and then the target, on any thread. */
     static @Nullable Object run(MethodInvocation call, List<?> advice) throws Throwable {
         List<Object> exposed = new ArrayList<>(advice.size() + 1);
-        exposed.add(ExposeInvocationInterceptor.INSTANCE); // Aspects find their join point through it.
+        exposed.add(ExposeInvocationInterceptor.INSTANCE); // Aspects find their join point through this interceptor.
         exposed.addAll(advice);
         return new AdviceChain((ProxyMethodInvocation) call, exposed).proceed();
     }
@@ -98,7 +98,9 @@ final class AdviceChain extends ReflectiveMethodInvocation {
                     perAttempt.add(each);
                 }
             } else if (each instanceof CacheInterceptor && unknown <= 1) {
-                perCall.add(each); // Caching moves only past the transaction: a hit must not skip an aspect.
+                perCall.add(
+                        each); // Caching is moved outside the transaction only, because a cache hit must not skip an
+                               // aspect.
             } else {
                 perAttempt.add(each);
                 unknown++;
@@ -108,7 +110,7 @@ final class AdviceChain extends ReflectiveMethodInvocation {
         return run(call, perCall);
     }
 
-    /** Tests the type by name, because its library is optional. */
+    /** Returns whether advice has a type. Compares by name, because the type's library is optional. */
     static boolean is(Object advice, String typeName) {
         for (Class<?> type = advice.getClass(); type != null; type = type.getSuperclass()) {
             if (type.getName().equals(typeName)) {

@@ -7,7 +7,10 @@ import org.springframework.core.NativeDetector;
 
 /** Attaches the agent, if it is needed and present, before Spring loads the classes of beans. */
 final class AgentAttachment implements SpringApplicationRunListener {
-    /** Does not wait for {@code starting}, because the type of its parameter differs between Spring Boot 3 and 4. */
+    /**
+     * Attaches the agent in the constructor instead of in {@code starting}, whose parameter type differs between Spring
+     * Boot 3 and 4.
+     */
     AgentAttachment(SpringApplication application, String[] arguments) {
         if (!NativeDetector.inNativeImage()) {
             // The main class of a test is its runner.

@@ -57,7 +57,7 @@ final class ApplicationClasses {
 
     /**
      * Returns the spelling that the code uses for a name. The application's packages are scanned only if no bean has
-     * it.
+     * the name.
      *
      * @param names returns the names that a class has or uses
      */

@@ -50,18 +50,20 @@ final class AtomicWrapping implements BeanPostProcessor, BeanFactoryInitializer<
         return bean;
     }
 
-    /** Spring closes the pool itself, which its wrapper does not notice. */
+    /** Retires the wrappers. Spring closes each pool directly, so its wrapper does not notice. */
     @Override
     public void destroy() {
         wrappers.forEach(registry::retire);
     }
 
-    /** Creates the data source before other beans, because the recovery of a durable bean may have to ask the database. */
+    /**
+     * Creates the data source before other beans, because the recovery of a durable bean may have to ask the database.
+     */
     @Override
     public void initialize(ListableBeanFactory factory) {
         List<String> names = primary();
         if (names.isEmpty() && beans.containsBean(TestStores.BEAN)) {
-            return; // A slice without a database.
+            return; // This is a test slice without a database.
         }
         if (names.size() != 1) {
             throw new IllegalStateException("reknit.jdbc.atomic = true needs one DataSource bean, but found " + names

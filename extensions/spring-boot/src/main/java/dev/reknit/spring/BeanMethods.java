@@ -10,7 +10,10 @@ import org.springframework.beans.BeansException;
 final class BeanMethods {
     private BeanMethods() {}
 
-    /** Skips a method whose policies cannot be created at startup. Its first call logs any problem. */
+    /**
+     * Runs an action for each method with policies. Skips a method whose policies cannot be created at startup; its
+     * first call logs any problem.
+     */
     static void forEach(Class<?> bean, Consumer<GuardedMethod> action) {
         for (Class<?> owner = bean;
                 owner != null && WeavingCheck.isOfApplication(owner);
@@ -34,7 +37,7 @@ final class BeanMethods {
                     action.accept(GuardedInvocation.find(owner, each));
                 }
             } catch (LinkageError | IllegalStateException | BeansException notYet) {
-                // Such as a fallback handler that lives in a request.
+                // For example, the method has a request-scoped fallback handler.
             }
         }
     }

@@ -19,7 +19,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
  * Guards generated implementations of interfaces, such as HTTP clients and repositories, which have no code to be
- * woven. Methods belong to the application's interface, also those that it inherits, such as {@code save}.
+ * woven. All methods count as methods of the application's interface, including inherited ones such as {@code save}.
  */
 final class ClientGuards implements BeanPostProcessor {
 
@@ -50,8 +50,9 @@ final class ClientGuards implements BeanPostProcessor {
     }
 
     /**
-     * Runs default methods on the guarded proxy, as a repository does by itself. Feign would have their calls go past the
-     * guards, and the proxies of {@code @HttpExchange} cannot run those of an interface that is not public.
+     * Runs default methods on the guarded proxy, as a repository does by itself. With Feign, the calls made by a
+     * default method would bypass the guards. The proxies of {@code @HttpExchange} cannot run the default methods of an
+     * interface that is not public.
      */
     private static @Nullable Object callDefault(MethodInvocation call) throws Throwable {
         Method method = call.getMethod();

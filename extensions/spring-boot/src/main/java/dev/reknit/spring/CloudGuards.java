@@ -31,7 +31,7 @@ final class CloudGuards {
         return GUARDS.computeIfAbsent(id, CloudGuards::create);
     }
 
-    /** Applies changed settings, which may add or remove a policy. The state of the others is kept. */
+    /** Applies changed settings, which may add or remove a policy. The remaining policies keep their state. */
     static void reconfigure() {
         GUARDS.clear();
     }
@@ -55,7 +55,10 @@ final class CloudGuards {
         return Guard.of(CloudGuards.class, id, policies.toArray(PolicySettings<?>[]::new));
     }
 
-    /** Returns the prefix of an id's keys, and declares its guard, which is created after they are validated. */
+    /**
+     * Returns the prefix of an id's configuration keys, and declares the id's guard. The guard is created only after
+     * the keys are validated.
+     */
     static String place(String id) {
         Configuration.addGuard(
                 CloudGuards.class,

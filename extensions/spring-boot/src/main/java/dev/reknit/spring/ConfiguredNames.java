@@ -38,7 +38,7 @@ final class ConfiguredNames {
 
     /**
      * Opens the configured stores, so that a bad location fails the start and a cluster member votes before it has
-     * objects. Reports the others, because their name is probably misspelt.
+     * objects. Reports a configured store that the code does not use, because its name is probably misspelt.
      */
     void startStores() {
         names(STORE).forEach((name, setting) -> {
@@ -77,7 +77,10 @@ final class ConfiguredNames {
         });
     }
 
-    /** Returns each name once, in its spelling of lowest precedence, which is a file's if there is one. */
+    /**
+     * Returns each name once, as it is spelt in the source with the lowest precedence. That source is a file if any
+     * file has the name.
+     */
     private Map<String, Setting> names(Pattern key) {
         Map<String, Setting> names = new LinkedHashMap<>();
         for (Setting each : settings) {

@@ -15,7 +15,7 @@ final class ContextDataSources {
 
     private ContextDataSources() {}
 
-    /** Resolves the names of data sources in a bean factory from now on; null ends that. */
+    /** Resolves the names of data sources in a bean factory from now on; null stops the resolution. */
     static void resolveIn(@Nullable ConfigurableListableBeanFactory beans) {
         DataSources.of(Environment.system()).resolveWith(beans == null ? null : name -> find(name, beans));
     }

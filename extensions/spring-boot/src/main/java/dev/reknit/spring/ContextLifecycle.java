@@ -56,7 +56,8 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
         OPEN.add(this);
         beans.addBeanPostProcessor(this);
         context.addApplicationListener(this);
-        // Spring destroys in reverse order of registration, and a bean keeps the place that is reserved for its name.
+        // Spring destroys beans in reverse order of registration, and a bean keeps the position that was reserved for
+        // its name.
         DefaultSingletonBeanRegistry singletons = (DefaultSingletonBeanRegistry) beans;
         for (String each : beans.getBeanNamesForType(DataSource.class, false, false)) {
             if (!beans.containsSingleton(each)) {
@@ -74,7 +75,7 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
         }
     }
 
-    /** Keeps the order where a data source closes early, together with a bean that it depends on. */
+    /** Preserves the shutdown order even if a data source closes early, together with a bean that it depends on. */
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
         if (bean instanceof DataSource) {
@@ -107,7 +108,7 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
         }
     }
 
-    /** Precedes listeners that wait for running calls. */
+    /** Returns the highest precedence, so that this listener runs before listeners that wait for running calls. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
@@ -128,8 +129,10 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
                 test.close();
             }
         }
-        ClassLoader loader = beans.getBeanClassLoader(); // The context would return that of the closing thread.
-        // DevTools loads the application with a SmartClassLoader, and replaces that on each restart.
+        ClassLoader loader = beans
+                .getBeanClassLoader(); // The context would return the class loader of the closing thread. DevTools
+                                       // loads the application with a SmartClassLoader, and replaces that loader on
+                                       // each restart.
         if (OPEN.isEmpty()
                 && ownsStores
                 && loader instanceof SmartClassLoader

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Redacts the runtime's views for HTTP. Numbers, states and names from the source code are shown. Any other string, such
- * as a store's location or a pool member's name, may contain a password, a host or a customer, and is hidden.
+ * Redacts the runtime's views for HTTP. Numbers, states and names from the source code are shown. Any other string,
+ * such as a store's location or a pool member's name, may contain a password, a host or a customer, and is hidden.
  */
 final class Disclosure {
     private static final String HIDDEN = "******";
@@ -64,7 +64,7 @@ final class Disclosure {
         return KEY.matcher(name).replaceFirst("");
     }
 
-    /** Returns whether a name selects a breaker. It may omit the breaker's key and parameters. */
+    /** Returns whether a name selects a breaker. The name may omit the breaker's key and parameters. */
     static boolean selects(String asked, String breaker) {
         return breaker(breaker).equals(asked) || breaker(breaker).startsWith(asked + "(");
     }

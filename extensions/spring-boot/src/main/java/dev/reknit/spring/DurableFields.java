@@ -19,7 +19,10 @@ import org.springframework.util.ReflectionUtils;
 
 /** Separates a durable bean's own data from the singletons injected into it, which the weaver can only estimate. */
 record DurableFields(ConfigurableListableBeanFactory beans) {
-    /** Rejects data in fields that are not saved, and keeps parts saved that the application later exposes as beans. */
+    /**
+     * Rejects data in fields that are not saved. A part of the state that the application later exposes as a bean
+     * continues to be saved.
+     */
     void examine(Object bean) {
         ReflectionUtils.doWithFields(bean.getClass(), field -> {
             Object value =
@@ -78,7 +81,9 @@ record DurableFields(ConfigurableListableBeanFactory beans) {
                 && !isSingleton(value);
     }
 
-    /** Finds the beans that no post-processor has seen: registered instances, mocks, and early references in a cycle. */
+    /**
+     * Finds the beans that no post-processor has seen: registered instances, mocks, and early references in a cycle.
+     */
     private boolean isSingleton(Object value) {
         return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, value.getClass(), false, false))
                 .anyMatch(each ->

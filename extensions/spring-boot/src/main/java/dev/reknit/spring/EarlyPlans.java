@@ -47,7 +47,9 @@ final class EarlyPlans {
         return plans;
     }
 
-    /** A breaker must not be listed if no call passes it. */
+    /**
+     * Returns whether the method's policies are in effect. A breaker must not be listed if no call passes through it.
+     */
     private static boolean isInEffect(GuardedMethod method) {
         return !Modifier.isAbstract(method.method().getModifiers())
                 && (method.isWoven() || WeavingCheck.isByAspectJ(method.site().owner()));

@@ -12,7 +12,9 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 
-/** Applies the policies of an interface's methods; each attempt passes the advice that implements the interface. */
+/**
+ * Applies the policies of an interface's methods; each attempt runs through the advice that implements the interface.
+ */
 final class GuardedInvocation implements MethodInterceptor {
     private final Map<Method, MethodGuard> guards;
 

@@ -68,7 +68,10 @@ record HealthReport(boolean down, Map<String, Object> details) {
         return stores(Catalogue.CLUSTER_READY, value -> value == 0);
     }
 
-    /** False once a trial is allowed: an application that is down gets no call that could close the breaker. */
+    /**
+     * Returns whether a breaker makes the application count as down. Returns false once a trial is allowed, because an
+     * application that is down gets no call that could close the breaker.
+     */
     private static boolean takesDown(CircuitBreakers.Control breaker, List<String> needed) {
         return (breaker.state() == BreakerState.FORCED_OPEN
                         || !breaker.untilHalfOpen().isZero())

@@ -66,7 +66,8 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
     private final Pointcut pointcut = new Guarded(null);
 
     /**
-     * Null without {@code spring-tx}. It refers to all beans, so a rollback that copies a proxy must not follow it.
+     * Null without {@code spring-tx}. Transient because it refers to all beans, so a rollback that copies a proxy must
+     * not follow it.
      */
     private final transient @Nullable TransactionalCalls calls;
 
@@ -98,13 +99,18 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
         return advice;
     }
 
-    /** Precedes the transaction whatever its order is; {@link AdviceChain} determines the effective position. */
+    /**
+     * Places this advisor before the transaction advice, whatever the order of that advice; {@link AdviceChain}
+     * determines the effective position.
+     */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
     }
 
-    /** Returns a post-processor for advice that the auto-proxy creator does not apply, such as that of {@code @Async}. */
+    /**
+     * Returns a post-processor for advice that the auto-proxy creator does not apply, such as that of {@code @Async}.
+     */
     BeanPostProcessor forOtherProxies() {
         return new BeanPostProcessor() {
             /** A {@code @PostConstruct} method may already call transactional methods on {@code this}. */

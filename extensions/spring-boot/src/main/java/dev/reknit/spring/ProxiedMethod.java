@@ -33,7 +33,8 @@ final class ProxiedMethod {
     /**
      * Returns advice that applies the policies to one call.
      *
-     * @param perAttempt the advice that each attempt passes: empty, or beginning with that of the transaction
+     * @param perAttempt the advice that each attempt runs through; either empty, or beginning with the transaction
+     *     advice
      */
     MethodInterceptor around(List<Object> perAttempt) {
         return invocation -> {
@@ -118,7 +119,10 @@ final class ProxiedMethod {
                     perAttempt.get(0), invocation, TransactionalAttempt.isRepeated(method::annotation), failure);
         }
 
-        /** Tracks whether a failure is the method's own. Those of aspects and stubs are not for its policies. */
+        /**
+         * Tracks whether a failure comes from the method itself. The method's policies do not apply to failures of
+         * aspects and stubs.
+         */
         private final class Attempt {
             private boolean bodyFailed;
             private boolean unguarded;
@@ -127,7 +131,7 @@ final class ProxiedMethod {
             Object enter(MethodInvocation last) throws Throwable {
                 Object target = last.getThis();
                 try {
-                    // A spy records one call, as it does when the woven method makes the attempts.
+                    // Ensures that a spy records only one call, as it does when the woven method makes the attempts.
                     return entered.getAndSet(true) && target != null && isSpy(target)
                             ? method.body().invoke(target, last.getArguments())
                             : guard.bypass(last::proceed);

@@ -11,7 +11,10 @@ import reactor.core.publisher.Mono;
 final class ReactiveAttempts {
     private ReactiveAttempts() {}
 
-    /** Returns a publisher like the given one that first reports its failure if the subscriber is in a transaction. */
+    /**
+     * Wraps a publisher so that, if the subscriber is in a transaction, a failure is passed to the callback before the
+     * subscriber receives it.
+     */
     static @Nullable Object watch(@Nullable Object publisher, Consumer<Throwable> failedInTransaction) {
         if (publisher instanceof Mono<?> mono) {
             return mono.onErrorResume(failure -> report(failure, failedInTransaction));

@@ -21,7 +21,10 @@ final class Rejection extends ResponseStatusException {
         seconds = Math.max(1, wait.toSeconds() + (wait.toNanosPart() > 0 ? 1 : 0));
     }
 
-    /** Returns null for any other failure, including an application's exception that wraps a rejection. */
+    /**
+     * Returns the response for a policy's rejection; null for any other failure, including an application's exception
+     * that wraps a rejection.
+     */
     static @Nullable Rejection of(@Nullable Throwable failure) {
         if (failure instanceof RateLimitException limited) {
             return new Rejection(HttpStatus.TOO_MANY_REQUESTS, limited.retryAfter());

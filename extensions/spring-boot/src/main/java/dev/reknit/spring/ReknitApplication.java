@@ -23,10 +23,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Supplies the runtime with a context's settings, and with its beans as fallback handlers. It begins before the first
- * bean is created, because a durable bean needs its store then, and is destroyed after the last one.
+ * Supplies the runtime with a context's settings, and with its beans as fallback handlers. It starts before the first
+ * bean is created, because a durable bean needs its store at that point, and is destroyed after the last bean.
  *
- * <p>A process has one runtime. Of several contexts, the one that was activated last applies.
+ * <p>A process has one runtime. If there are several contexts, the one that was activated last applies.
  *
  * @hidden Internal; not part of the API.
  */
@@ -110,7 +110,10 @@ public final class ReknitApplication
         }
     }
 
-    /** Gives the environment of a test the settings of this application, and their changes until the result is closed. */
+    /**
+     * Applies the settings of this application to the environment of a test, and also any later changes until the
+     * returned binding is closed.
+     */
     public Environment.Binding configure(Environment test) {
         synchronized (ALIVE) {
             tests.add(test);

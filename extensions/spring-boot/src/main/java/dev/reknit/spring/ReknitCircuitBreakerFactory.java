@@ -9,8 +9,9 @@ import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
 import org.springframework.cloud.client.circuitbreaker.ConfigBuilder;
 
 /**
- * Backs each circuit breaker of Spring Cloud with a {@link Guard}. By default that has a {@link CircuitBreaker}, and
- * the policies configured under {@code reknit.cloud.<id>}. {@link #configureDefault} and {@link #configure} replace it.
+ * Backs each circuit breaker of Spring Cloud with a {@link Guard}. By default the guard has a {@link CircuitBreaker},
+ * and the policies configured under {@code reknit.cloud.<id>}. {@link #configureDefault} and {@link #configure} replace
+ * the default guard.
  */
 public final class ReknitCircuitBreakerFactory
         extends CircuitBreakerFactory<Guard, ReknitCircuitBreakerFactory.GuardBuilder> {
@@ -63,7 +64,7 @@ public final class ReknitCircuitBreakerFactory
             public <T> T run(Supplier<T> call, Function<Throwable, T> fallback) {
                 try {
                     return guard.get().call(call::get);
-                } catch (Exception failure) { // Feign and Kotlin throw checked ones, too
+                } catch (Exception failure) { // Feign and Kotlin also throw checked exceptions.
                     return fallback.apply(failure);
                 }
             }

@@ -12,9 +12,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Provides Spring Cloud's circuit breaker factories, unless the application has others. They are registered too late to
- * wrap each {@code @HttpExchange} client, which would change its exceptions; see {@link
- * ReknitHttpServicesAutoConfiguration}.
+ * Provides Spring Cloud's circuit breaker factories, unless the application has its own. The factories are deliberately
+ * registered too late for Spring Cloud to wrap each {@code @HttpExchange} client, because wrapping would change the
+ * client's exceptions; see {@link ReknitHttpServicesAutoConfiguration}.
  */
 @AutoConfiguration(
         beforeName = ReknitCloudAutoConfiguration.FEIGN,

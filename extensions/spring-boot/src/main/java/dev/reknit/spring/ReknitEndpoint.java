@@ -75,7 +75,7 @@ public final class ReknitEndpoint {
                 default -> throw refused("Only breakers and stores can be operated.");
             };
         } catch (InvalidEndpointRequestException wrong) {
-            // Spring would leave the reason out.
+            // Build the response here, because Spring would omit the reason.
             return new WebEndpointResponse<>(
                     Map.of("error", wrong.getReason()), WebEndpointResponse.STATUS_BAD_REQUEST);
         }

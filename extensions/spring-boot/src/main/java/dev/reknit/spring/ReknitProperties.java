@@ -41,7 +41,7 @@ public record ReknitProperties(
     /**
      * Traces.
      *
-     * @param enabled whether the application's tracer gets spans, and its OpenTelemetry events
+     * @param enabled whether spans are sent to the application's tracer, and events to its OpenTelemetry
      * @param spans which calls have spans
      */
     public record Traces(
@@ -71,7 +71,7 @@ public record ReknitProperties(
 
     /** The reaction to annotated beans that are not woven. */
     public enum Check {
-        /** They are logged; a durable one fails the start. */
+        /** Unwoven beans are logged; an unwoven durable bean fails the start. */
         WARN,
         /** The application does not start. */
         FAIL,
@@ -81,9 +81,9 @@ public record ReknitProperties(
 
     /** The transactions of a guarded method that is {@code @Transactional}. */
     public enum Transactions {
-        /** Each attempt has one. */
+        /** Each attempt has its own transaction. */
         PER_ATTEMPT,
-        /** All attempts share one. */
+        /** All attempts share one transaction. */
         AROUND
     }
 }

@@ -41,7 +41,10 @@ public class ReknitWebAutoConfiguration {
         }
     }
 
-    /** Follows the application's handlers of order -2 and lower, and precedes Spring Boot's, which renders the error. */
+    /**
+     * Runs after the application's handlers of order -2 and lower, and before Spring Boot's handler, which renders the
+     * error.
+     */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
     static class Reactive {

@@ -114,7 +114,10 @@ final class RuntimeKeys {
         return (WHOLE.contains(attribute) ? "reknit/" : prefix) + attribute;
     }
 
-    /** Splits off a user-chosen name: one element, or in a variable the fewest that leave a valid property. */
+    /**
+     * Splits off a user-chosen name. The name is one element or, in an environment variable, the fewest elements that
+     * leave a valid property.
+     */
     private static String named(
             List<String> elements,
             boolean variable,
@@ -175,7 +178,7 @@ final class RuntimeKeys {
         if (elements.size() == 1 && WHOLE.contains(elements.get(0))) {
             return elements.get(0);
         }
-        // A variable may have each word as an element: CIRCUIT_BREAKER_FAILURE_RATIO.
+        // In an environment variable, each word may be a separate element, as in CIRCUIT_BREAKER_FAILURE_RATIO.
         boolean twoWords = elements.size() > 2
                 && policies.keySet().stream()
                         .anyMatch(each -> uniform(each).equals(uniform(elements.get(0) + elements.get(1))));

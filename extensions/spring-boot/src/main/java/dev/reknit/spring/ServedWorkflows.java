@@ -70,19 +70,23 @@ final class ServedWorkflows implements SmartInitializingSingleton, SmartLifecycl
         return running;
     }
 
-    /** Keeps Spring 7 from restarting a cached test context's workflows while the stores of another are current. */
+    /**
+     * Keeps Spring 7 from restarting a cached test context's workflows while the stores of another context are current.
+     */
     @Override
     public boolean isPauseable() {
         return false;
     }
 
-    /** Between the clients that steps use, at phase 0, and the schedulers and servers that call workflows. */
+    /**
+     * Returns a phase between the clients that steps use (phase 0) and the schedulers and servers that call workflows.
+     */
     @Override
     public int getPhase() {
         return DEFAULT_PHASE / 4;
     }
 
-    /** A context that fails to refresh is not stopped. */
+    /** Stops serving, because Spring does not call stop for a context that fails to refresh. */
     @Override
     public void destroy() {
         stop();

@@ -93,7 +93,10 @@ final class StepTransactions implements Hooks.Around, BeanPostProcessor, Disposa
         }
     }
 
-    /** An attempt that is retried or late rolls back, as it does outside of a run. */
+    /**
+     * Adds the rollback rules, so that an attempt that is retried or has timed out rolls back, as it does outside of a
+     * run.
+     */
     private List<Object> withRollbackRules(Method method, List<Object> transactions) {
         Declared declared = Declared.of(method);
         Object first = transactions.get(0);

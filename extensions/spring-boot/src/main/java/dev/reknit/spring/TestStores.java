@@ -20,15 +20,16 @@ import org.springframework.core.env.PropertyResolver;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * The stores, locks, breakers and limits of one test context. Spring caches contexts, so several with the same durable beans are alive
- * at once. A store without a configured location, or with one that another context uses, gets a temporary folder.
+ * The stores, locks, breakers and limits of one test context. Spring caches contexts, so several contexts with the same
+ * durable beans are alive at once. A store gets a temporary folder if it has no configured location, or if another
+ * context uses its location.
  */
 final class TestStores {
     static final String BEAN = "reknitTestStores";
 
     private static final Map<String, TestStores> LOCATIONS = new ConcurrentHashMap<>();
 
-    /** The stores of the process, while those of a test replace them. Guarded by the class. */
+    /** The stores of the process, kept here while the stores of a test replace them. Guarded by the class. */
     private static @Nullable Map<Class<?>, Object> replaced;
 
     private final PropertyResolver properties;
@@ -41,7 +42,7 @@ final class TestStores {
         this.properties = properties;
     }
 
-    /** Switches to the stores of a test context, or with null to those of the process. */
+    /** Switches to the stores of a test context or, if the argument is null, back to the stores of the process. */
     static synchronized void activate(@Nullable TestStores test) {
         Environment system = Environment.system();
         if (test != null) {

@@ -89,7 +89,10 @@ record TransactionalAttempt(
         return Stream.of(Retry.class, Redundant.class, Hedge.class).anyMatch(each -> annotations.apply(each) != null);
     }
 
-    /** Returns whether a call through this advice would join a transaction, and its failure roll that back. */
+    /**
+     * Returns whether a call through this advice would join an existing transaction, and whether its failure would roll
+     * that transaction back.
+     */
     static boolean joinsAndRollsBack(Object transactions, MethodInvocation call, boolean repeated, Throwable failure) {
         TransactionAttribute attribute = attribute(transactions, call.getMethod(), AdviceChain.targetClass(call));
         return attribute != null

@@ -36,8 +36,9 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Keeps the rows of failed attempts from committing where {@link PolicyAdvisor} cannot give each attempt its own
- * transaction. Inside the caller's transaction, a transactional method passes its failure on. A retried one that is
- * called on {@code this} outside of any transaction gets those that the proxy would begin. Needs {@code spring-tx}.
+ * transaction. Inside the caller's transaction, a transactional method passes its failure on. A retried transactional
+ * method that is called on {@code this} outside of any transaction gets the transactions that the proxy would begin.
+ * Needs {@code spring-tx}.
  */
 final class TransactionalCalls implements ContainerTransactions {
     private static final Set<Integer> BEGINNING = Set.of(
@@ -51,7 +52,10 @@ final class TransactionalCalls implements ContainerTransactions {
     private final Set<Class<?>> examined = ConcurrentHashMap.newKeySet();
     private final Set<Method> reported = ConcurrentHashMap.newKeySet();
 
-    /** Several contexts may have beans of one class, and a unit test may have objects of it that are no beans. */
+    /**
+     * The singletons of this context. Several contexts may have beans of the same class, and a unit test may have
+     * instances of that class that are not beans.
+     */
     private final Set<Object> singletons =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
 
@@ -73,7 +77,10 @@ final class TransactionalCalls implements ContainerTransactions {
             boolean leavesThread,
             @Nullable ProxiedMethod guard) {}
 
-    /** Marks a transaction that contains the rows of a failed attempt. Spring suspends and discards it with that. */
+    /**
+     * Marks a transaction that contains the rows of a failed attempt. Spring suspends and discards the mark together
+     * with the transaction.
+     */
     private record FailedAttempt(Throwable failure) implements TransactionSynchronization {
         @Override
         public boolean equals(@Nullable Object other) {
@@ -218,7 +225,8 @@ final class TransactionalCalls implements ContainerTransactions {
 
     @Override
     public @Nullable Predicate<Throwable> joinedBy(@Nullable Object self, Method method, @Nullable Object call) {
-        // Only the attempt knows: after a commit, it joins a transaction that Spring then no longer calls active.
+        // Only the attempt knows whether it has joined a transaction: after a commit, it can join one that Spring no
+        // longer reports as active.
         if (call instanceof ProxiedMethod.Call proxied && proxied.isTransactional()) {
             return failure -> proxied.hasFailedInCallersTransaction() && passOn(method, failure);
         }

@@ -22,10 +22,11 @@ final class ValueCheck {
     private ValueCheck() {}
 
     /**
-     * Validates the settings without applying them, and reports the explicit values that {@code reknit.defaults} replaces.
+     * Validates the settings without applying them, and reports the explicit values that {@code reknit.defaults}
+     * replaces.
      *
      * @return the methods for which a setting has no effect
-     * @throws SettingException for the first method that rejects them, and is valid without them
+     * @throws SettingException for the first method that is invalid with the settings but valid without them
      */
     static Set<Site> check(List<Setting> settings, ConfigurableApplicationContext context) {
         Set<Site> idle = new HashSet<>();

@@ -26,8 +26,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.StringUtils;
 
 /**
- * Reports annotated beans whose classes are not woven, which shows in the lack of {@code reknit$} members. An
- * unwoven durable class fails the start.
+ * Reports annotated beans whose classes are not woven, as shown by the absence of {@code reknit$} members. An unwoven
+ * durable class fails the start.
  */
 final class WeavingCheck implements SmartInitializingSingleton {
     static final String BEAN = "reknitWeavingCheck";
@@ -77,8 +77,8 @@ final class WeavingCheck implements SmartInitializingSingleton {
             }
         }
         ApplicationClasses classes = new ApplicationClasses(context);
-        // An IDE may also have compiled durable classes that are no beans. Under -javaagent, where the annotations have
-        // no class loader, loading classes here could change the order in which they are woven.
+        // An IDE may also have compiled durable classes that are not beans. Under -javaagent, where the annotations
+        // have no class loader, loading classes here could change the order in which they are woven.
         if (Checkpointed.class.getClassLoader() != null
                 && (!unwoven.isEmpty() || MissingWeaving.isAnyFromFolder(classes.ofBeans()))) {
             classes.scanned().stream().filter(WeavingCheck::isUnwovenDurable).forEach(unwoven::add);

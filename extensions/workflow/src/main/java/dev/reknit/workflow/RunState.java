@@ -6,7 +6,7 @@ public enum RunState {
     RUNNING,
     /** The run waits for its start, a message, the end of a sleep or its next attempt. */
     WAITING,
-    /** The run needs an operator or other code. Nothing executes, and nothing is compensated. */
+    /** The run needs an operator or a different version of the code. Nothing executes, and nothing is compensated. */
     BLOCKED,
     /** Steps are being compensated. */
     UNDOING,

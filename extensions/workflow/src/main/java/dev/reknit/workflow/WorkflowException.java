@@ -2,7 +2,10 @@ package dev.reknit.workflow;
 
 import org.jspecify.annotations.Nullable;
 
-/** A run has no outcome for its caller: it is blocked or cancelled, or continues without the caller. */
+/**
+ * Thrown when a run has no outcome for its caller, because the run is blocked or cancelled, or continues without the
+ * caller.
+ */
 public final class WorkflowException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -29,9 +29,9 @@ public interface WorkflowRun {
     void cancel();
 
     /**
-     * Resumes the run now. It skips a retry delay, but not a sleep or a wait for a message.
+     * Resumes the run now. This skips a retry delay, but not a sleep or a wait for a message.
      *
-     * @throws IllegalStateException unless it is waiting, blocked, or has failed without compensating a step
+     * @throws IllegalStateException unless the run is waiting, is blocked, or has failed without compensating a step
      */
     default void retry() {
         throw new UnsupportedOperationException("retry");

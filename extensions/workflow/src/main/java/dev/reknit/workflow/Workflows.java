@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Serves, starts, finds and messages runs of {@link dev.reknit.Workflow} methods. Thread-safe. */
+/** Serves, starts and finds runs of {@link dev.reknit.Workflow} methods, and sends messages to them. Thread-safe. */
 public final class Workflows {
     private Workflows() {}
 
@@ -36,8 +36,9 @@ public final class Workflows {
     }
 
     /**
-     * Records a run, which executes in the background. In a transaction, the run exists only if that commits. If the
-     * key is in use, it returns that run. It replaces a cancelled run, after waiting up to 10 seconds for its end.
+     * Records a run, which executes in the background. In a transaction, the run exists only if the transaction
+     * commits. If the key is in use, returns the existing run. A cancelled run is replaced instead, after a wait of up
+     * to 10 seconds for its end.
      */
     public static WorkflowRun start(Call call) {
         return Engines.start(call);
@@ -50,7 +51,8 @@ public final class Workflows {
 
     /**
      * Waits in a workflow's body for the next message with a name. Each message is received once, in the order of
-     * sending. The timeout survives restarts, and a message that is sent after it has expired is left for the next call.
+     * sending. The timeout survives restarts, and a message that is sent after it has expired is left for the next
+     * call.
      *
      * @param type of the payload; a message of another type blocks the run
      * @param timeout zero to take a message without waiting; negative for a deadline that has passed, so that only the
@@ -62,8 +64,9 @@ public final class Workflows {
     }
 
     /**
-     * Sends a message to the run of a served workflow. It is durable on return, or commits with the surrounding
-     * transaction. If the run does not exist yet, the message waits for it as long as {@link dev.reknit.Workflow#keep}.
+     * Sends a message to the run of a served workflow. The message is durable on return, or commits with the
+     * surrounding transaction. If the run does not exist yet, the message is kept for it for the time given by
+     * {@link dev.reknit.Workflow#keep}.
      *
      * @param payload a value of any type that a step can return
      */
@@ -82,9 +85,9 @@ public final class Workflows {
     }
 
     /**
-     * Returns whether the current step should stop early: its run was cancelled or abandoned, or another process has
-     * taken it over. It reads the store at most five times a second. It is false in an undo method unless the run is
-     * lost, and outside of a run.
+     * Returns whether the current step should stop early, because its run was cancelled or abandoned, or another
+     * process has taken the run over. Reads the store at most five times a second. Returns false outside of a run, and
+     * in an undo method unless this process has lost the run.
      */
     public static boolean isCancelled() {
         return Engines.isCancelled();
@@ -95,7 +98,9 @@ public final class Workflows {
         return Engines.runs();
     }
 
-    /** Returns the idempotency key of the current step: the same in each attempt and process, and in its undo method. */
+    /**
+     * Returns the idempotency key of the current step: the same in each attempt and process, and in its undo method.
+     */
     public static String stepKey() {
         return Engines.stepKey();
     }

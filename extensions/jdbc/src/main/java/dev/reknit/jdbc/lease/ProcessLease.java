@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * The one lease by which a process holds any number of rows, which carry its {@link #name} as their owner.
  *
  * <p>Another process {@linkplain #revoke revokes} an expired lease before it takes any of those rows. The holder then
- * acquires the lease again, in a new {@linkplain #term term}. So a row that was written in the current term is still its
- * own, and any other has to be confirmed by a conditional write. Only reads rely on clocks. Thread-safe.
+ * acquires the lease again, in a new {@linkplain #term term}. So a row that was written in the current term is still
+ * its own, and any other has to be confirmed by a conditional write. Only reads rely on clocks. Thread-safe.
  */
 public final class ProcessLease implements AutoCloseable {
     /** The term of a lease that may have expired. */
@@ -51,7 +51,7 @@ public final class ProcessLease implements AutoCloseable {
 
     private record Validity(long term, long untilNanos) {}
 
-    /** Acquires a lease, and renews it until it is closed. The place is for events. */
+    /** Acquires a lease, and renews it until it is closed. {@code place} names the database in events. */
     public ProcessLease(Database database, long millis, String place) throws IOException {
         this.database = database;
         this.clock = database.environment().clock();
@@ -174,7 +174,10 @@ public final class ProcessLease implements AutoCloseable {
         }
     }
 
-    /** The JVM exits. Calls may continue until it is gone, and then the others should not wait long. */
+    /**
+     * Shortens the lease when the JVM exits. Calls may continue until the JVM is gone, and other processes should not
+     * wait long after that.
+     */
     private void shorten() {
         millis = Math.min(millis, Leases.LAST_MILLIS);
         unlessStuck(() -> {

@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives one object of a shared store to this process, or to {@link ObjectRows#EVERYBODY}: creates its row, takes it if
- * no process owns it, or waits for its owner. Not thread-safe.
+ * Assigns one object of a shared store to this process, or to {@link ObjectRows#EVERYBODY}: creates the object's row,
+ * takes the row if no process owns it, or waits for its owner. Not thread-safe.
  */
 final class Acquisition {
     private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -33,7 +33,7 @@ final class Acquisition {
     private final Clock clock;
     private final long beganNanos;
 
-    /** The holder's lease at the previous look. */
+    /** The holder's lease as it was last read. */
     private Leases.@Nullable Row seen;
 
     private boolean holderIsAlive;
@@ -97,7 +97,10 @@ final class Acquisition {
         return null;
     }
 
-    /** Queues for the row lock like a call, so that the calls on a busy object cannot starve it. */
+    /**
+     * Takes the row. Waits in the queue for the row lock as a call does, so that the calls on a busy object cannot
+     * starve the acquisition.
+     */
     private @Nullable Acquired take(ObjectRows.Row seenRow, long term) throws IOException {
         return database.<Optional<Acquired>>transact((connection, again) -> {
                     ObjectRows.Row row = rows.lock(connection, name);
@@ -112,7 +115,10 @@ final class Acquisition {
                 .orElse(null);
     }
 
-    /** An owner delivers its messages itself, so others have to look for those that it leaves. */
+    /**
+     * An owning process delivers the object's messages without listing them, so other processes have to search for any
+     * messages that it leaves behind.
+     */
     private boolean listsNoOutbox() {
         return request.hasOutbox() && !request.movable();
     }
@@ -120,7 +126,8 @@ final class Acquisition {
     private Optional<Acquired> create(long term) throws IOException {
         return database.transact((connection, again) -> {
             if (migration.list(connection, name)) {
-                if (rows.find(connection, name) == null) { // Transient if it was deleted in between.
+                if (rows.find(connection, name)
+                        == null) { // The failure is transient if the row was deleted in the meantime.
                     throw new SQLException(
                             "its row in reknit_object is missing. Restore all reknit_ tables together", "40001");
                 }

@@ -153,7 +153,7 @@ public final class JdbcSharedStore implements VersionedStore {
                 .orElse(null);
     }
 
-    /** Makes an object's row lockable: creates or migrates it, or waits until its owner has released it. */
+    /** Makes an object's row lockable: creates or migrates the row, or waits until its owner has released it. */
     void share(Subject subject) throws IOException {
         ObjectName object = nameOf(subject);
         Request request = new Request(List.of(), true, subject.hasOutbox(), () -> {}, () -> {});
@@ -344,7 +344,7 @@ public final class JdbcSharedStore implements VersionedStore {
         }
     }
 
-    /** The lock waits for an acquisition whose commit is still on its way. */
+    /** Releases an abandoned object. Locking its row waits for any acquisition whose commit is still in flight. */
     private void releaseAbandoned(ObjectName object) {
         abandoned.remove(object);
         try {

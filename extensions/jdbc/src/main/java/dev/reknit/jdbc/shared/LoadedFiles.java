@@ -25,11 +25,11 @@ final class LoadedFiles {
 
     private static final int MAX_FILE_BYTES = 64 << 10;
 
-    /** Follows a table {@code reknit_file f}. */
+    /** The join clause to append after the table {@code reknit_file f}. */
     static final String JOIN_PIECES =
             " left join reknit_piece p on p.folder = f.folder and p.file = f.file and f.size <= " + MAX_FILE_BYTES;
 
-    /** Each commit adds a piece, and each load reads them all. So a file with more than these is merged. */
+    /** A file with more pieces than this is merged, because each commit adds a piece and each load reads them all. */
     private static final int MAX_PIECES = 8;
 
     private final Map<Long, FileRow> files = new HashMap<>();
@@ -60,7 +60,7 @@ final class LoadedFiles {
         return this;
     }
 
-    /** Returns whether it has the contents of every file. */
+    /** Returns whether the contents of every file were loaded. */
     boolean isComplete() {
         return files.values().stream().allMatch(each -> each.size() <= MAX_FILE_BYTES);
     }

@@ -255,7 +255,7 @@ public final class ObjectFolder implements RemoteFolder {
                     sync();
                 }
             } catch (UnavailableException queued) {
-                // The caller's own sync reports it.
+                // The caller's own sync reports the failure.
             }
         }
 
@@ -274,7 +274,10 @@ public final class ObjectFolder implements RemoteFolder {
             });
         }
 
-        /** A temporary file counts only once it is renamed, so it commits together with its new name. */
+        /**
+         * Syncs the folder, unless this is a temporary file. Such a file matters only once it is renamed, so it commits
+         * together with its new name.
+         */
         @Override
         public void force() throws IOException {
             change(() -> {

@@ -26,12 +26,15 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
     private final ObjectFolder folder;
     private final InlineStore store;
 
-    /** Guarded by this, as are the next four. */
+    /** Guarded by this, as are the next four fields. */
     private final List<Write> pending = new ArrayList<>();
 
     private long writes;
 
-    /** Precede the writes of the transaction that has loaded the files, if it has any. */
+    /**
+     * The writes that merge fragmented files. They precede the writes of the transaction that loaded the files, and are
+     * dropped if that transaction writes nothing.
+     */
     private List<Write> merges;
 
     /** The outboxes with messages, as committed and as they are now. */
@@ -74,9 +77,10 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
         return version;
     }
 
-    /** Returns whether it has a state, apart from changes that no commit has yet. */
+    /** Returns whether this image holds the given state, ignoring changes that are not yet part of a commit. */
     boolean has(RowVersion state) {
-        RowVersion committing = next; // First: a commit sets the version before it clears this.
+        RowVersion committing =
+                next; // Read this field first, because a commit sets the version before it clears the field.
         return !discarded && (state.equals(committing) || state.hasSameState(version));
     }
 
@@ -98,7 +102,7 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
         merges = List.of();
     }
 
-    /** Takes the pending writes. The image is of no use until {@link #committed} follows. */
+    /** Takes the pending writes for a commit. The image cannot be used until {@link #committed} is called. */
     Commit beginCommit() {
         store.end();
         synchronized (this) {
@@ -205,7 +209,7 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
         return true;
     }
 
-    /** The transaction of a call finds out by itself. */
+    /** Returns null, because the transaction of a call detects an outage itself. */
     @Override
     public @Nullable String outage() {
         return null;

@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  * The rows of {@code reknit_object}, as one process sees them.
  *
  * <p>The {@code owner} of a row is {@link #EVERYBODY}, or the process that has constructed the object with {@code new}.
- * Each acquisition, write and release of such a process is conditional on the row's {@code version}, and raises it. That
- * fences a former owner, makes retries idempotent, and detects lost commits. The flag {@code outbox} marks an object that
- * may have messages which {@link OutboxRows} does not list.
+ * Each acquisition, write and release of such a process is conditional on the row's {@code version}, and raises it.
+ * That fences a former owner, makes retries idempotent, and detects lost commits. The flag {@code outbox} marks an
+ * object that may have messages which {@link OutboxRows} does not list.
  *
- * <p>Earlier versions of Reknit owned all objects, and passed a {@code movable} one to the {@code waiter} when they were
- * {@code asked}.
+ * <p>Earlier versions of Reknit owned all objects, and passed a {@code movable} one to the {@code waiter} when they
+ * were {@code asked}.
  *
  * @param self the name of this process's {@link dev.reknit.jdbc.lease.ProcessLease}
  */
@@ -80,7 +80,7 @@ public record ObjectRows(Database database, String self) {
         return Sql.number(connection, sql + " for update", (Object) name.bytes()) == 0 ? null : find(connection, name);
     }
 
-    /** Gives an object another owner, unless its row has changed. */
+    /** Assigns another owner to an object, unless its row has changed. */
     boolean take(Connection connection, Row row, String owner, boolean hasOutbox) throws SQLException {
         return Sql.update(
                         connection,
@@ -154,7 +154,10 @@ public record ObjectRows(Database database, String self) {
                 + database.dialect().locking() + " is not null";
     }
 
-    /** Starts at {@code reknit_lease}, which also has the objects that are not migrated. */
+    /**
+     * Returns whether an object exists. The query starts at {@code reknit_lease}, which also lists the objects that are
+     * not migrated.
+     */
     boolean contains(ObjectName name) throws IOException {
         return database.execute((connection, again) -> Sql.number(
                         connection,

@@ -14,9 +14,10 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The rows of {@code reknit_outbox}, one for each outbox with messages. The messages themselves are part of the object's
- * state. A row is inserted and deleted in the object's transactions, and has the schedule of the next message: when it is
- * {@code due} by the server's clock, and which process has a {@code claim} to deliver it. Claiming locks no object.
+ * The rows of {@code reknit_outbox}, one for each outbox with messages. The messages themselves are part of the
+ * object's state. A row is inserted and deleted in the object's transactions, and has the schedule of the next message:
+ * when it is {@code due} by the server's clock, and which process has a {@code claim} to deliver it. Claiming locks no
+ * object.
  *
  * @param self the name of this process's {@link dev.reknit.jdbc.lease.ProcessLease}
  */
@@ -73,7 +74,10 @@ record OutboxRows(Database database, String self) {
         return Set.copyOf(Sql.run(connection, "select outbox from reknit_outbox where id = ?", id));
     }
 
-    /** Returns whether no attempt was recorded since a claim. That stays true while the object is locked. */
+    /**
+     * Returns whether no attempt has been recorded since a claim. A true result remains valid while the object is
+     * locked.
+     */
     static boolean isCurrent(Connection connection, long id, Claim claim) throws SQLException {
         String sql = "select count(*) from reknit_outbox" + OF_OUTBOX + " and token = ?";
         return Sql.number(connection, sql, id, claim.outbox(), claim.token()) > 0;
@@ -81,7 +85,7 @@ record OutboxRows(Database database, String self) {
 
     /** Lists an outbox. This process claims it, since it is about to deliver. */
     void insert(Updates to, long id, String outbox) throws SQLException {
-        delete(to, id, outbox); // An owner may have emptied it without deleting the row.
+        delete(to, id, outbox); // An owner may have emptied the outbox without deleting its row.
         to.add(
                 "insert into reknit_outbox (id, outbox, token, failures, due, claim) values (?, ?, ?, 0, 0, ?)",
                 id,

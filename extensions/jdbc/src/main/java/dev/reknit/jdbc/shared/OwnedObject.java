@@ -24,9 +24,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ownership of an object that was constructed with {@code new}, through which all of its reads and writes go. It has
- * the states of a {@link dev.reknit.jdbc.folder.WriteChain}, but no timer: the store {@linkplain #resume resumes} it after
- * an outage. Thread-safe.
+ * The ownership of an object that was constructed with {@code new}, through which all of its reads and writes go. It
+ * has the states of a {@link dev.reknit.jdbc.folder.WriteChain}, but no timer: the store {@linkplain #resume resumes}
+ * it after an outage. Thread-safe.
  */
 final class OwnedObject implements FolderRows {
     private final JdbcSharedStore store;
@@ -82,7 +82,10 @@ final class OwnedObject implements FolderRows {
         return database;
     }
 
-    /** Raises the version, which defeats a process that has seen the lease expired and is about to take the object. */
+    /**
+     * Confirms the ownership in a new lease term by raising the version. This stops a process that has seen the lease
+     * expire and is about to take the object.
+     */
     void confirm() throws IOException {
         checkAvailable();
         if (lease.renewedTerm() != confirmedTerm) {
@@ -174,7 +177,10 @@ final class OwnedObject implements FolderRows {
         return read((connection, again) -> new Pieces(id).read(connection, file, position, length));
     }
 
-    /** Reads, and then checks that no row was lost or deleted by another owner, which would read as zeros. */
+    /**
+     * Runs a read, and then checks that no row was lost or deleted by another owner, because missing rows would read as
+     * zeros.
+     */
     private <T> T read(Database.Work<T> work) throws IOException {
         checkAvailable();
         lock.lock();
@@ -289,9 +295,9 @@ final class OwnedObject implements FolderRows {
     }
 
     /**
-     * Releases the object. If the database is unavailable, the store does that later.
+     * Releases the object. If the database is unavailable, the store releases it later.
      *
-     * @param isEmpty whether nothing of it was saved, so that no row is to remain
+     * @param isEmpty whether no state of the object was saved, so that its rows can be deleted
      */
     @Override
     public void release(boolean isEmpty) throws IOException {

@@ -23,14 +23,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row locks of one outermost call, in a transaction of the application or else in one of the store's own. The first
- * lock decides which. The store's own waits for the first lock in short attempts, which outlast an outage. For one thread.
+ * The row locks of one outermost call, held in a transaction of the application or else in the store's own transaction.
+ * The first lock decides which transaction is used. The store's own transaction waits for the first lock in short
+ * attempts, so that the wait can survive an outage. For use by one thread.
  */
 final class RowLocks implements AutoCloseable {
     /** JDBC counts the timeout of a statement in seconds. */
     private static final long ATTEMPT_MILLIS = 1_000;
 
-    /** Ends the attempts on a server that answers queries, but breaks each lock. */
+    /** Limits the attempts on a server that answers queries, but fails each attempt to lock. */
     private static final int MAX_OUTAGES = 5;
 
     private final JdbcSharedStore store;
@@ -230,7 +231,7 @@ final class RowLocks implements AutoCloseable {
             return Math.max(1, limitMillis - waitedMillis);
         }
 
-        /** Returns if another attempt may follow. */
+        /** Handles a failed attempt. Returns normally if another attempt may follow, and throws otherwise. */
         void failed(SQLException failure, boolean canRetry) throws IOException {
             if (SqlAdvice.isDeadlock(failure, database.dialect())) {
                 throw new CheckpointDeadlockException(

@@ -60,7 +60,7 @@ final class RowRead implements Version {
         }
     }
 
-    /** Starts at {@code reknit_lease}, which also has the objects that are not migrated. */
+    /** Runs the query. It starts at {@code reknit_lease}, which also lists the objects that are not migrated. */
     private boolean select(Connection connection, boolean again) throws SQLException {
         found = RowVersion.ABSENT;
         files = new LoadedFiles();

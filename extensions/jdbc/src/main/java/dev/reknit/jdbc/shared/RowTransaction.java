@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class RowTransaction implements VersionedStore.Transaction {
-    /** The rate for which the deadline of a large commit allows. */
+    /** The write rate that is assumed when the deadline of a large commit is computed. */
     private static final int BYTES_PER_MILLI = 1 << 10;
 
-    /** PostgreSQL has ended an idle transaction before it read the commit. */
+    /** The SQL state with which PostgreSQL reports that it ended an idle transaction before it read the commit. */
     private static final String ENDED_WHILE_IDLE = "25P03";
 
     private static final String SELECT_VERSION = "select id, version, since from reknit_object where id = ?";
@@ -59,7 +59,7 @@ final class RowTransaction implements VersionedStore.Transaction {
 
     private boolean hasSent;
 
-    /** The delivery attempt that commits with it, if any. */
+    /** The delivery attempt that commits with this transaction, if any. */
     private @Nullable Attempt attempt;
 
     private record Attempt(Image image, Claim claim, int failures, long delayMillis) {}
@@ -77,7 +77,7 @@ final class RowTransaction implements VersionedStore.Transaction {
         /** The name of a row that this transaction has inserted; otherwise null. */
         final @Nullable ObjectName inserted;
 
-        /** Null unless the image has given up its writes, and they are not known to be committed. */
+        /** The writes taken from the image, until they are known to be committed; otherwise null. */
         ObjectImage.@Nullable Commit commit;
 
         Entry(ObjectImage image, boolean isUnlisted, @Nullable ObjectName inserted) {
@@ -186,7 +186,7 @@ final class RowTransaction implements VersionedStore.Transaction {
             try {
                 return locks.own().run(false, 0, work);
             } catch (SQLException broken) {
-                // The commit finds that the locks are lost.
+                // The commit will detect that the locks are lost.
             }
         }
         return database.execute(work);
@@ -227,8 +227,8 @@ final class RowTransaction implements VersionedStore.Transaction {
     }
 
     /**
-     * Covers the objects that were only read, whose versions no update compares. Reads on another connection, because
-     * the snapshot of the application's transaction may hide a change.
+     * Checks that an object that was only read is unchanged, since no update compares its version. Reads on another
+     * connection, because the snapshot of the application's transaction may hide a change.
      */
     private void checkUnchanged(ObjectImage image) {
         RowVersion locked = image.version();
@@ -317,7 +317,10 @@ final class RowTransaction implements VersionedStore.Transaction {
         }
     }
 
-    /** The locks are held, so no update can miss its row, and the commit travels with the writes. */
+    /**
+     * Sends the writes. The locks are held, so no update can miss its row, and the commit can be sent together with the
+     * writes.
+     */
     private boolean send(Connection connection) throws SQLException {
         Batch batch = statements();
         if (database.dialect() == Dialect.POSTGRESQL) {
@@ -348,7 +351,10 @@ final class RowTransaction implements VersionedStore.Transaction {
         }
     }
 
-    /** The locks wait for the end of the broken transaction, so its outcome cannot change afterwards. */
+    /**
+     * Repeats the writes of a broken transaction, unless it has committed. Locking the rows waits until that
+     * transaction has ended, so its outcome cannot change afterwards.
+     */
     private Outcome repeat(Connection connection, boolean mayHaveCommitted) throws SQLException {
         String sql = SELECT_VERSION + " and " + database.dialect().locking() + " is not null for update";
         boolean isUnchanged = true;

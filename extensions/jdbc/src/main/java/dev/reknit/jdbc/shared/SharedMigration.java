@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  * running process could create a second object with its key.
  */
 record SharedMigration(Database database, String store) {
-    /** The owner of an object whose own lease still counts. */
+    /** The owner of an object that is still governed by its own lease from the first layout. */
     static final String UNMIGRATED = "unmigrated";
 
     private static final long UPGRADE_MILLIS = TimeUnit.DAYS.toMillis(1);
@@ -94,7 +94,7 @@ record SharedMigration(Database database, String store) {
         for (int from = 0; from < missing.size(); from += BATCH) {
             List<String> batch = missing.subList(from, Math.min(missing.size(), from + BATCH));
             database.transact((connection, again) -> {
-                // First, so that processes which start together take turns.
+                // Update this row first, so that processes that start together take turns.
                 Sql.update(
                         connection,
                         "update reknit_file set file = " + database.now() + SharedMarker.OF_STORE + durably(),
@@ -139,7 +139,7 @@ record SharedMigration(Database database, String store) {
                 UNMIGRATED);
     }
 
-    /** Inserts the fenced lease of a new object, and returns its id; 0 if another process was faster. */
+    /** Inserts the fenced lease of a new object, and returns its id; 0 if another process inserted the lease first. */
     long reserve(Connection connection, ObjectName name) throws SQLException {
         new Leases(database).checkLength(name.ofLease());
         if (!insertFenced(connection, name.ofLease(), "")) {
@@ -148,10 +148,13 @@ record SharedMigration(Database database, String store) {
         return Sql.number(connection, "select id from reknit_lease where name = ?" + durably(), name.ofLease());
     }
 
-    /** Fences a listed object, and leaves it free. Returns its lease instead if an older process holds that. */
+    /**
+     * Fences a listed object, and leaves it without an owner. If an older process holds the object's lease, returns
+     * that lease instead.
+     */
     Optional<Leases.Row> fence(ObjectName name, long id) throws IOException {
         return database.transact((connection, again) -> {
-            // Waits for the locks by which the holder's writes check the token.
+            // Waits for the holder's running writes, which lock this row to check the token.
             Sql.number(connection, "select id from reknit_lease where id = ?" + durably() + " for update", id);
             Leases.Row lease = new Leases(database).find(connection, name.ofLease());
             if (lease == null || lease.id() != id) {
@@ -165,7 +168,8 @@ record SharedMigration(Database database, String store) {
                         "update reknit_lease set token = token + 1, holder = 'a newer version of Reknit', process = '', expires = ? where id = ?",
                         Leases.FENCED,
                         id);
-                // Versions number the pieces, which must lie over those of all earlier holders.
+                // Pieces are numbered by version, and new pieces must have higher numbers than those of all earlier
+                // holders.
                 long version = (lease.token() + 1) << JdbcFolder.BITS_OF_A_PIECE;
                 if (Sql.update(connection, "update reknit_object set owner = '', version = ? where id = ?", version, id)
                         == 0) {

@@ -30,7 +30,7 @@ public final class Durations {
                 return length;
             }
         } catch (DateTimeParseException wrong) {
-            // As one that is out of range.
+            // Reported below, like a value that is out of range.
         }
         throw new IllegalArgumentException("reknit.locks.lease = " + text + "; allowed: 1s to 1h, with its unit");
     }

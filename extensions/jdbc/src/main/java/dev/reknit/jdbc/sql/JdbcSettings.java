@@ -13,7 +13,7 @@ public record JdbcSettings(boolean createsTables, int commitTimeoutMillis) {
     static final String CREATE = "createTables";
     private static final String TIMEOUT = "commitTimeout";
 
-    /** Only the Spring Boot starter reads it. */
+    /** Only the Spring Boot starter reads this property. */
     private static final String ATOMIC = "atomic";
 
     public static JdbcSettings of(Environment environment, @Nullable ClassLoader loader) {

@@ -12,7 +12,7 @@ public final class Places {
         return Redaction.of(url).replaceFirst("[?;].*$", "");
     }
 
-    /** Parses the URL that a configuration key has. */
+    /** Parses the value of a configuration key as a JDBC URL. */
     public static String url(String key, String value) {
         try {
             return Locations.jdbcUrl(value);

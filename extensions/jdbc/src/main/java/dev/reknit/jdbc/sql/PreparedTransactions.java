@@ -18,9 +18,10 @@ public final class PreparedTransactions {
     private PreparedTransactions() {}
 
     /**
-     * Returns the names of those that have used a table; except on PostgreSQL, of all. Safe inside a transaction.
+     * Returns the names of the prepared transactions that have used a table. On databases other than PostgreSQL,
+     * returns the names of all prepared transactions. May be called inside a transaction.
      *
-     * @return none if the user may not list them
+     * @return an empty list if the user may not list them
      */
     public static List<String> on(Connection connection, String table) throws SQLException {
         Dialect dialect = Dialect.of(connection);
@@ -46,7 +47,7 @@ public final class PreparedTransactions {
         }
     }
 
-    /** Returns the reason and the remedy for a wait on some of them, without the last full stop. */
+    /** Returns the reason and the remedy for a wait on the named transactions, without the final full stop. */
     public static String advice(List<String> names) {
         String listed = String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())));
         return "it waits for " + (names.size() == 1 ? "the prepared transaction " : "one of the prepared transactions ")

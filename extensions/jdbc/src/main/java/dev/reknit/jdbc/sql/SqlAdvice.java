@@ -18,7 +18,7 @@ public final class SqlAdvice {
             "42710", // another session is creating the table's row type
             "42P07", // another session is creating the table
             "55P03", // lock timeout
-            "HYT00", // the same in H2
+            "HYT00", // H2: lock timeout
             "90067", // H2: the connection is broken
             "90098", // H2: the database was closed
             "90121"); // H2: the database is being closed
@@ -29,7 +29,9 @@ public final class SqlAdvice {
     private static final int DUPLICATE_KEY_IN_MYSQL = 1062;
     private static final int LOCK_TIMEOUT_IN_MYSQL = 1205;
 
-    /** A row has changed since the snapshot; the lock table is full. */
+    /**
+     * MySQL's errors that roll back the transaction: a row has changed since the snapshot, or the lock table is full.
+     */
     private static final Set<Integer> ROLLBACKS_IN_MYSQL = Set.of(1020, 1206);
 
     private static final String RIGHTS = ". Grant the user select, insert, update and delete on the reknit_ tables."
@@ -39,7 +41,7 @@ public final class SqlAdvice {
 
     private SqlAdvice() {}
 
-    /** Whether the same may succeed later. */
+    /** Returns whether a failure is transient, so that the same operation may succeed later. */
     public static boolean isPassing(SQLException failure) {
         for (Throwable each = failure; each != null; each = each.getCause()) {
             if (each instanceof SQLTransientException || each instanceof SQLRecoverableException) {
@@ -107,7 +109,8 @@ public final class SqlAdvice {
     }
 
     private static boolean isRollback(Connection connection, SQLException failure) throws SQLException {
-        if (failure.getErrorCode() == LOCK_TIMEOUT_IN_MYSQL) { // MySQL's driver gives it the state of a deadlock.
+        if (failure.getErrorCode()
+                == LOCK_TIMEOUT_IN_MYSQL) { // MySQL's driver reports a lock timeout with the SQL state of a deadlock.
             return Sql.number(connection, "select @@innodb_rollback_on_timeout + 0") != 0;
         }
         return state(failure).matches("40...|08...|25S03") || ROLLBACKS_IN_MYSQL.contains(failure.getErrorCode());
@@ -123,7 +126,7 @@ public final class SqlAdvice {
         return state == null ? "" : state;
     }
 
-    /** One or two sentences without the last full stop. */
+    /** Describes a failure and its remedy in one or two sentences, without the final full stop. */
     public static String on(SQLException failure) {
         return Redaction.of(summary(failure)) + remedy(state(failure));
     }
@@ -146,7 +149,9 @@ public final class SqlAdvice {
         };
     }
 
-    /** Without the place in the statement, which is ours. */
+    /**
+     * Returns the message without the position in the statement, since the statement is Reknit's and not the user's.
+     */
     private static String summary(SQLException failure) {
         String message = failure.getMessage();
         String first = message == null

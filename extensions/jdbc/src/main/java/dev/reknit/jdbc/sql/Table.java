@@ -41,9 +41,9 @@ public enum Table {
     }
 
     /**
-     * Creates this table. Except in PostgreSQL, that commits the connection's transaction.
+     * Creates this table. Except in PostgreSQL, this commits the connection's transaction.
      *
-     * @throws SQLException also if it is not allowed, with the remedy
+     * @throws SQLException if the creation fails or is not allowed; in the latter case the message names the remedy
      */
     public void create(Connection connection, boolean allowed) throws SQLException {
         String schema = EnumSet.of(RUN_STORE, RUN, STEP, MESSAGE, SLOW_STEP).contains(this)

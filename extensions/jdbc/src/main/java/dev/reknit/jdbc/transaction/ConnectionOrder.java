@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes the connections of one data source before the object locks, as {@link PoolOrder} requires.
  *
- * <p>An atomic method reserves a connection unless it has returned before and has never asked for one. Without that
- * exception, calls that change only objects would wait whenever the database is slow or down. If such a method asks
- * after all, it gets the next free connection, or one beyond an exhausted HikariCP pool, and reserves from then on.
+ * <p>An atomic method reserves a connection, unless an earlier call of it has returned and no call has ever asked for a
+ * connection. Without this exception, calls that change only objects would wait whenever the database is slow or down.
+ * If such a method does ask later, it gets the next free connection, or an extra connection if a HikariCP pool is
+ * exhausted, and it reserves a connection from then on.
  *
  * <p>The call uses the reserved connection only if the pool is known not to route. Any other data source may depend on
  * a tenant that the method selects itself, so the reservation is exchanged for a new connection. Thread-safe.
@@ -51,7 +52,7 @@ final class ConnectionOrder implements PoolOrder.Pool {
 
     /** The connections of the pool that one thread holds. */
     private static final class Holdings {
-        /** The connections that it has opened. Any thread may close one. */
+        /** The number of open connections that the thread has opened. Any thread may close them. */
         final AtomicInteger open = new AtomicInteger();
 
         @Nullable
@@ -153,7 +154,10 @@ final class ConnectionOrder implements PoolOrder.Pool {
         holdings.get().release();
     }
 
-    /** Counts a connection that this thread has opened. The caller decrements the result when that is closed. */
+    /**
+     * Counts a connection that this thread has opened. The caller decrements the returned counter when the connection
+     * is closed.
+     */
     AtomicInteger opened() {
         AtomicInteger open = holdings.get().open;
         open.incrementAndGet();

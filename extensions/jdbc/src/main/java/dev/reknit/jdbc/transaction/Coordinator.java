@@ -7,7 +7,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** A Jakarta transaction manager as the data sources see it. They have to load without Jakarta's classes. */
+/**
+ * A Jakarta transaction manager as the data sources see it. This interface lets the data sources load without Jakarta's
+ * classes.
+ */
 public interface Coordinator extends TransactionWatch {
     /** As {@link dev.reknit.runtime.atomic.Decider#current}. */
     @Nullable

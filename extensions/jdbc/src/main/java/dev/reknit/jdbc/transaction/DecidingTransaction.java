@@ -37,18 +37,21 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** Null until the unit is known. */
     public @Nullable AtomicUnit unit;
 
-    /** The unit that it ends, if the application began it first; null if it belongs to the atomic method. */
+    /**
+     * The unit that this transaction ends, if the application began the transaction first; null if the transaction
+     * belongs to the atomic method.
+     */
     @Nullable
     PendingUnit pending;
 
-    /** Whether the application has rolled it back inside an atomic method that is still running. */
+    /** Whether the application has rolled this transaction back inside an atomic method that is still running. */
     boolean isRolledBack;
 
     long statements;
     long updates;
     boolean isExposed;
 
-    /** Whether it records a step of a run that any process may continue. */
+    /** Whether this transaction records a step of a run that any process may continue. */
     public boolean needsSharedObjects;
 
     /** The transactions of the unit, one for each data source. They share this list. */
@@ -57,16 +60,16 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** The running atomic calls that can fail without ending the unit, the innermost first. */
     private final Deque<QueryScopes.Scope> calls = new ArrayDeque<>(2);
 
-    /** One check for each row that a shared store has locked in it. */
+    /** One check for each row that a shared store has locked in this transaction. */
     final List<Runnable> lockChecks = new ArrayList<>(0);
 
     /** Whether it was rolled back to a savepoint, which releases the row locks that were taken since. */
     boolean mayHaveLostLocks;
 
-    /** Whether a shared store has begun it, and the application has not used it yet. */
+    /** Whether a shared store has begun this transaction, and the application has not used it yet. */
     boolean hasOnlyLocks;
 
-    /** Null unless it decides for other participants. */
+    /** Null unless this transaction decides the outcome for other participants. */
     private @Nullable Decision decision;
 
     private @Nullable CommitUnknownException unknown;
@@ -92,7 +95,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** Commits, or records that the outcome is unknown; throws if the transaction was rolled back instead. */
     abstract void commit(AtomicUnit of);
 
-    /** Ends it without deciding anything, unless it has ended. Does not throw. */
+    /** Ends this transaction without deciding a unit, unless it has already ended. Does not throw. */
     abstract void dismiss(boolean commits);
 
     // ---- joining a unit
@@ -117,7 +120,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
         }
     }
 
-    /** Returns whether its commit includes the writes to a data source. */
+    /** Returns whether the commit of this transaction includes the writes to a data source. */
     boolean commitsWith(TransactionSource other) {
         return isOf(other);
     }
@@ -194,7 +197,10 @@ public abstract class DecidingTransaction implements OuterTransaction {
         return onConnection(Dialect::of);
     }
 
-    /** The application may catch the failure and continue, so the commit has to know if it has undone earlier statements. */
+    /**
+     * Records a failed statement. The application may catch the failure and continue, so the commit has to know whether
+     * the failure has undone earlier statements.
+     */
     final void failed(SQLException failure) {
         try {
             if (aborted == null
@@ -316,7 +322,8 @@ public abstract class DecidingTransaction implements OuterTransaction {
             }
         }
         if (others.isEmpty()) {
-            // PostgreSQL answers the commit of an aborted transaction with a silent rollback. A statement fails.
+            // PostgreSQL answers the commit of an aborted transaction with a silent rollback, whereas a statement in it
+            // fails visibly.
             onConnection(connection -> Sql.run(connection, "select 1"));
         } else {
             decision = new Decision(onConnection(source.tables()::require), of, others);

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 
-/** The row of one unit in a {@link DecisionTable}. For the thread of the unit, then guarded by the table. */
+/**
+ * The row of one unit in a {@link DecisionTable}. Confined to the thread of the unit at first, and later guarded by the
+ * table.
+ */
 final class Decision {
     private final DecisionTable table;
     private final UUID unit;
@@ -44,11 +47,8 @@ final class Decision {
                         ? CarriedTails.insert(connection, table, table.schema(), log)
                         : null;
                 if (tail == null) {
-                    log.log()
-                            .hasten(
-                                    log
-                                            .position()); // Start the store's write now, so that it overlaps with the
-                                                          // insert of
+                    log.log().hasten(log.position()); // Start the store's write now, so that it overlaps with the
+                    // insert of
                     // the row.
                 } else if (first == null) {
                     first = log;

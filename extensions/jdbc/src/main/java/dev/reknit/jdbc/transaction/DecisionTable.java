@@ -61,13 +61,13 @@ public final class DecisionTable {
     private final String identity;
     private final String name;
 
-    /** With its schema, because a transaction may switch to another. */
+    /** The table's name, qualified by its schema because a transaction may switch to another schema. */
     private final String table;
 
     private final String insert;
     private final Map<String, String> withTail = new ConcurrentHashMap<>();
 
-    /** Committed decisions whose rows still exist, oldest first. Guarded by this object, as is the next. */
+    /** Committed decisions whose rows still exist, oldest first. Guarded by this object, as is the next field. */
     private final Queue<Decision> finished = new ArrayDeque<>();
 
     private @Nullable String loss;
@@ -115,7 +115,7 @@ public final class DecisionTable {
                 Table.DECISION.create(connection, mayCreate);
             }
         } catch (SQLException failure) {
-            if (!Table.DECISION.exists(connection)) { // Otherwise another session was faster.
+            if (!Table.DECISION.exists(connection)) { // If the table exists now, another session has created it first.
                 throw failure;
             }
         }
@@ -127,7 +127,7 @@ public final class DecisionTable {
                     SELF,
                     UUID.randomUUID().toString());
         } catch (SQLException failure) {
-            if (find(connection) == null) { // Likewise.
+            if (find(connection) == null) { // If the identity exists now, another session has inserted it first.
                 throw failure;
             }
         }
@@ -207,14 +207,15 @@ public final class DecisionTable {
      * Checks that a server has the latest transactions that other servers acknowledged. A failover to an asynchronous
      * standby may have lost their rows, while their objects are committed.
      *
-     * @throws SQLException from then on, if it has not
+     * @throws SQLException if a transaction was lost, and on every later call
      */
     synchronized void verify(Connection connection, String server) throws SQLException {
         List<String> lost = new ArrayList<>(0);
         Boolean mayBePrepared = null;
         for (Decision each : finished) {
             if (loss == null && !each.server().equals(server)) {
-                // A crash can leave the branch with the row prepared. Ask first: the manager may commit it meanwhile.
+                // A crash can leave the branch that inserted the row in the prepared state. Check for prepared branches
+                // before the row, because the manager may commit the branch in between.
                 mayBePrepared = mayBePrepared != null
                         ? mayBePrepared
                         : !prepared(connection).isEmpty();
@@ -284,10 +285,11 @@ public final class DecisionTable {
     }
 
     /**
-     * Returns whether a unit has committed. Waits for a transaction that has its row, and blocks one that has not.
+     * Returns whether a unit has committed. Waits for a transaction that has inserted the unit's row, and prevents any
+     * later insert of that row.
      *
-     * @param prepared as {@link #prepared}. They last until their manager recovers, so the wait is cut short: the server
-     *     would keep each abandoned session waiting
+     * @param prepared the result of {@link #prepared}. These branches last until their manager recovers, so the wait is
+     *     cut short; otherwise the server would keep each abandoned session waiting
      */
     public boolean resolve(Connection connection, UUID unit, List<String> prepared) throws SQLException {
         if (!Sql.run(connection, "select method from " + table + " where id = ?", SELF)

@@ -20,7 +20,10 @@ import java.util.concurrent.locks.ReentrantLock;
  * a second one, always on the caller's thread, which may select the tenant. Thread-safe.
  */
 public final class DecisionTables {
-    /** Callers that wait this long for the setup fail, and so return the connections that it may be waiting for. */
+    /**
+     * Callers that have waited this long for the setup fail, and so return their connections, which the setup may be
+     * waiting for.
+     */
     private static final int SETUP_WAIT_SECONDS = 5;
 
     private final TransactionSource source;
@@ -30,7 +33,7 @@ public final class DecisionTables {
     /** Databases in which the setup has failed, such as read-only ones. It is repeated only on demand. */
     private final Set<String> failed = ConcurrentHashMap.newKeySet();
 
-    /** Databases in which a transaction has missed the table. */
+    /** Databases in which a transaction has needed the table and not found it. */
     private final Set<String> wanted = ConcurrentHashMap.newKeySet();
 
     private final ReentrantLock secondConnection = new ReentrantLock();
@@ -52,7 +55,7 @@ public final class DecisionTables {
         }
     }
 
-    /** As {@link #prepare}, if a transaction got no second connection for it. */
+    /** As {@link #prepare}, but only if an earlier transaction could not get a second connection for the setup. */
     void prepareIfWanted(Connection idle) throws SQLException {
         if (!wanted.isEmpty() && wanted.remove(key(idle))) {
             failed.remove(key(idle));
@@ -67,7 +70,7 @@ public final class DecisionTables {
                 prepareIfWanted(idle);
                 prepare(idle);
             } catch (SQLException unreachable) {
-                // The transaction reports it.
+                // The transaction reports the failure.
             }
         }
     }

@@ -60,7 +60,7 @@ public record Decisions(Database database, DecisionTable table) implements Decid
                 Thread.currentThread().getContextClassLoader());
     }
 
-    /** Its connections are never in a transaction of the application. */
+    /** Returns null, because the connections used here are never in a transaction of the application. */
     @Override
     public @Nullable OuterTransaction current() {
         return null;
@@ -100,7 +100,7 @@ public record Decisions(Database database, DecisionTable table) implements Decid
                 return true;
             });
         } catch (IOException unreachable) {
-            // The rows do no harm.
+            // Leftover rows do no harm.
         }
     }
 }

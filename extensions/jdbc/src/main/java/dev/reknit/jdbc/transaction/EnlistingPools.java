@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out which pools enlist their connections with a Jakarta manager, and reserves connections in them. Thread-safe. */
+/**
+ * Finds out which pools enlist their connections with a Jakarta manager, and reserves connections in them. Thread-safe.
+ */
 public final class EnlistingPools {
     private final TransactionManager manager;
     private final Map<TransactionSource, Boolean> known = new ConcurrentHashMap<>();
@@ -72,7 +74,7 @@ public final class EnlistingPools {
             throws SQLException {
         try {
             if (manager.getStatus() != Status.STATUS_NO_TRANSACTION) {
-                source.target().getConnection().close(); // The pool keeps it for the transaction.
+                source.target().getConnection().close(); // The pool keeps the connection for the transaction.
                 return () -> {};
             }
             if (!isAtomic) {
@@ -85,7 +87,7 @@ public final class EnlistingPools {
             try {
                 source.target().getConnection().close();
             } catch (SQLException | RuntimeException unavailable) {
-                // The call reports it, if it needs the database.
+                // The call reports the failure, if it needs the database.
             }
             reserved.set(manager.suspend());
             return this::releaseReserved;

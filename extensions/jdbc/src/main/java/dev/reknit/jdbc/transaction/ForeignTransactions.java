@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Rejects an atomic call inside a transaction that Reknit cannot join, whose rollback would leave the objects changed.
  *
- * <p>Jakarta has no way to find a manager that the application has not passed in. So Narayana and Spring are asked
- * directly. Any other manager shows in the pool: the application closes a connection without a commit, and the next one
- * is enlisted. Thread-safe.
+ * <p>Jakarta has no way to find a manager that the application has not passed in, so Narayana and Spring are queried
+ * directly. Any other manager is detected through the pool: the application closes a connection without a commit, and
+ * the next connection is enlisted. Thread-safe.
  */
 final class ForeignTransactions {
     private final DataSource pool;
@@ -56,7 +56,7 @@ final class ForeignTransactions {
             Object action = current.invoke(null);
             return action != null && !status.invoke(action).equals(committed);
         } catch (ReflectiveOperationException | LinkageError unusable) {
-            return false; // The pool is still asked.
+            return false; // The check of the pool still runs.
         }
     }
 

@@ -4,14 +4,15 @@ import dev.reknit.jdbc.sql.Dialect;
 import java.util.regex.Pattern;
 
 /**
- * Whether MariaDB, MySQL and H2 commit the open transaction to execute a text. They cannot be asked in advance, and
- * afterwards it is too late, so this goes by keywords. It serves only to reject statements.
+ * Whether MariaDB, MySQL and H2 commit the open transaction to execute an SQL text. The database cannot be asked in
+ * advance, and afterwards it is too late, so the text is classified by keywords. The result is used only to reject
+ * statements.
  */
 enum ImplicitCommit {
     NONE,
-    /** Commits only the changes before it. */
+    /** The statement commits only the changes made before it. */
     OF_EARLIER_CHANGES,
-    /** Also changes rows itself. */
+    /** The statement commits earlier changes, and also changes rows itself. */
     WITH_CHANGES;
 
     /** A comment, a quoted string or name, or the end of a statement. */

@@ -46,9 +46,11 @@ public final class JoinedConnection implements InvocationHandler {
     /** Whether auto-commit is off, and who has turned it off. */
     private enum Mode {
         AUTO_COMMIT,
-        /** The pool; the application may not know, and never commit. */
+        /** The pool has turned auto-commit off. The application may be unaware of this, and never commit. */
         POOL_DEFAULT,
-        /** The pool, and the application has checked it, as transaction managers do. */
+        /**
+         * The pool has turned auto-commit off, and the application has checked the setting, as transaction managers do.
+         */
         CHECKED,
         EXPLICIT
     }
@@ -107,7 +109,8 @@ public final class JoinedConnection implements InvocationHandler {
             case "setReadOnly":
                 isDeclaredReadOnly = Boolean.TRUE.equals(first);
                 if (AtomicUnit.current() != null && (free() == null || isDeclaredReadOnly)) {
-                    return null; // A hint about a part of the unit's transaction, which must not hold for the rest.
+                    return null; // Ignore the hint: it concerns only a part of the unit's transaction, and must not
+                                 // apply to the rest.
                 }
                 break;
             case "commit", "rollback":
@@ -256,7 +259,10 @@ public final class JoinedConnection implements InvocationHandler {
         return known;
     }
 
-    /** Returns the transaction that it shares, after joining the current unit if necessary; null if it runs alone. */
+    /**
+     * Returns the transaction that this connection shares, after joining the current unit if necessary; null if the
+     * connection runs alone.
+     */
     private @Nullable JoinedTransaction transaction() throws SQLException {
         if (closed) {
             throw new SQLException("the connection is closed", "08003");
@@ -334,13 +340,13 @@ public final class JoinedConnection implements InvocationHandler {
         advance(Progress.BEGUN);
     }
 
-    /** Returns its own connection, unless it has none or a running unit has borrowed it. */
+    /** Returns the underlying connection; null if there is none or a running unit has borrowed it. */
     private @Nullable Connection free() {
         JoinedTransaction transaction = live();
         return transaction != null && transaction.connection() == own ? null : own;
     }
 
-    /** Reclaims its connection from a transaction that has ended. */
+    /** Reclaims the underlying connection from a transaction that has ended. */
     void returned(Connection connection) throws SQLException {
         ended();
         if (closed) {
@@ -466,14 +472,15 @@ public final class JoinedConnection implements InvocationHandler {
     }
 
     /**
-     * As {@link dev.reknit.runtime.lock.TransactionWatch}. A transaction counts before its first statement, because a
-     * mapper writes at the commit. A connection that is idle after a commit does not: the next may never come.
+     * As {@link dev.reknit.runtime.lock.TransactionWatch}. A transaction counts as open even before its first
+     * statement, because a mapper writes at the commit. A connection that is idle after a commit does not count,
+     * because it may never commit again.
      */
     boolean atEnd(Runnable task) {
         return isInTransaction() && isActive() && live() == null && atEnd.add(task);
     }
 
-    /** Runs a task when the unit that has borrowed its connection ends. */
+    /** Runs a task when the unit that has borrowed the underlying connection ends. */
     void atReturn(Runnable task) {
         atEnd.add(task);
     }

@@ -14,10 +14,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction that its connection commits, as with plain JDBC, Spring and Hibernate.
+ * A transaction that is committed through its connection, as with plain JDBC, Spring and Hibernate.
  *
- * <p>If the application began it before the first atomic method, it ends the unit. Otherwise it belongs to the atomic
- * method, and a commit by the application takes effect when that returns. For the thread of the unit.
+ * <p>If the application began the transaction before the first atomic method, the transaction ends the unit. Otherwise
+ * it belongs to the atomic method, and a commit by the application takes effect when the method returns. For the thread
+ * of the unit.
  */
 public final class JoinedTransaction extends DecidingTransaction {
     static final String NOT_COMMITTED =
@@ -41,7 +42,7 @@ public final class JoinedTransaction extends DecidingTransaction {
     /** Whether the application has committed inside an atomic method that is still running. */
     private boolean isToCommit;
 
-    /** Whether a shared store writes its objects in it. */
+    /** Whether a shared store writes its objects in this transaction. */
     boolean hasStoreWrites;
 
     private boolean over;
@@ -141,8 +142,8 @@ public final class JoinedTransaction extends DecidingTransaction {
     // ---- calls of the application
 
     /**
-     * The isolation level cannot change after a shared store's locks, so this releases them, and the commit compares the
-     * versions instead. Later calls of the method lock their objects in the store's own transaction.
+     * The isolation level cannot change after a shared store's locks, so this releases them, and the commit compares
+     * the versions instead. Later calls of the method lock their objects in the store's own transaction.
      */
     void beforeIsolationChange() throws SQLException {
         if (hasOnlyLocks) {
@@ -170,7 +171,8 @@ public final class JoinedTransaction extends DecidingTransaction {
         } else if (by == user && readOnly != null && scopes.rollBack(readOnly)) {
             commit(by);
         } else if (!isRolledBack && (by.isActive() || statements != committedStatements)) {
-            // The condition spares a rollback right after a commit, as in a finally block: its transaction is empty.
+            // The condition excludes a rollback right after a commit, as in a finally block, because such a rollback
+            // has nothing to undo.
             isRolledBack = true;
             scopes.abandonSavepoints();
             try {
@@ -185,7 +187,10 @@ public final class JoinedTransaction extends DecidingTransaction {
         }
     }
 
-    /** Closing is no rollback: a pool with auto-commit off hands out connections that nobody commits. */
+    /**
+     * Handles the closing of a connection. This does not count as a rollback, because a pool with auto-commit off hands
+     * out connections that nobody commits.
+     */
     void closing(JoinedConnection by) throws SQLException {
         if (by != user || !by.isInTransaction() || isRolledBack) {
             return;
@@ -301,9 +306,9 @@ public final class JoinedTransaction extends DecidingTransaction {
                 return true;
             }
         } catch (SQLException broken) {
-            // Another session has to ask.
+            // The outcome has to be looked up in another session.
         }
-        Connections.drop(connection); // The pool may have no other.
+        Connections.drop(connection); // The pool may have no other connection for the lookup.
         return hasFailed(of, failure);
     }
 
@@ -323,7 +328,7 @@ public final class JoinedTransaction extends DecidingTransaction {
             try {
                 complete(commits);
             } catch (SQLException broken) {
-                Connections.drop(connection); // Restoring auto-commit could commit it.
+                Connections.drop(connection); // Restoring auto-commit could commit the transaction.
             }
             giveBack();
         }
@@ -338,7 +343,7 @@ public final class JoinedTransaction extends DecidingTransaction {
                 owner.returned(connection);
             }
         } catch (SQLException broken) {
-            // The next use of the connection reports it.
+            // The next use of the connection reports the failure.
         }
     }
 

@@ -31,7 +31,10 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     private final Transaction transaction;
     private final Map<TransactionSource, EnlistedBranch> branches = new LinkedHashMap<>(2);
 
-    /** Whether the application has begun it and not yet ended it. That of an atomic method is hidden before and after. */
+    /**
+     * Whether the application has begun this transaction and not yet ended it. The transaction of an atomic method is
+     * hidden from the application before and after that period.
+     */
     private boolean shown;
 
     private volatile boolean ending;
@@ -92,7 +95,10 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         }
     }
 
-    /** An object-relational mapper writes during the commit, after the last chance to ask the database. */
+    /**
+     * Returns true, because an object-relational mapper writes during the commit, after the last chance to ask the
+     * database.
+     */
     @Override
     boolean mayHaveWritten() {
         return true;
@@ -199,7 +205,9 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         ending = true;
     }
 
-    /** After a timeout this runs on another thread. The objects then roll back when their thread ends the transaction. */
+    /**
+     * After a timeout this runs on another thread. The objects then roll back when their thread ends the transaction.
+     */
     @Override
     public void afterCompletion(int status) {
         PendingUnit left = pending;
@@ -238,7 +246,10 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         }
     }
 
-    /** A manager may report an unanswered commit as a rollback, so the decision row counts if there is one. */
+    /**
+     * Commits through the manager. A manager may report an unanswered commit as a rollback, so the decision row
+     * determines the outcome if there is such a row.
+     */
     @Override
     public void commit(AtomicUnit of) {
         ending = true;
@@ -265,7 +276,10 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         return new StoreException(of + " was rolled back, because its transaction did not commit: " + why + ".", why);
     }
 
-    /** It always decides, so it has either ended already or has to roll back. */
+    /**
+     * Rolls back, unless the transaction is already ending. A managed transaction always decides its unit, so it never
+     * commits here.
+     */
     @Override
     void dismiss(boolean commits) {
         if (ending) {
@@ -279,7 +293,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
                 transaction.rollback();
             }
         } catch (SystemException | RuntimeException broken) {
-            // Nobody will commit it, so the database rolls it back.
+            // Nobody will commit the transaction, so the database rolls it back.
         }
     }
 }

@@ -15,7 +15,7 @@ public final class NotCommittedException extends StoreException {
         this(unit + " was rolled back, because the database did not commit it: " + SqlAdvice.on(reason) + ".", reason);
     }
 
-    /** A workflow also rebuilds a recorded failure by this constructor. */
+    /** Also used by workflows, to rebuild a recorded failure. */
     private NotCommittedException(String message, SQLException reason) {
         super(message, reason);
         this.reason = reason;

@@ -16,14 +16,17 @@ import java.util.concurrent.TimeUnit;
  */
 final class PoolPriority {
     /**
-     * How long a request has priority. One that still waits after that is not short of a connection that others could
-     * return: it may be for a tenant whose database is down.
+     * How long a request has priority. A request that still waits after this time would not be helped by a connection
+     * that other threads return: it may be for a tenant whose database is down.
      */
     private static final long PRIORITY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Queue<Request> lockHolders = new ConcurrentLinkedQueue<>();
 
-    /** The requests that have returned a connection. New reservations wait for them, or they could starve. */
+    /**
+     * The requests that have returned their connection for a lock holder. New reservations wait for these requests,
+     * which could otherwise starve.
+     */
     private final Queue<Request> deferred = new ConcurrentLinkedQueue<>();
 
     private record Request(long untilNanos, CountDownLatch served) {

@@ -57,7 +57,9 @@ final class QueryScopes {
         open.forEach(each -> each.isIrreversible = true);
     }
 
-    /** Gives up the savepoints so far, because those of the application may destroy them or depend on them. */
+    /**
+     * Abandons the savepoints set so far, because the application's own savepoints may destroy them or depend on them.
+     */
     void abandonSavepoints() {
         for (Scope each : open) {
             each.isIrreversible |= each.savepoint != null;
@@ -99,7 +101,9 @@ final class QueryScopes {
         try {
             transaction.onConnection(connection -> Sql.run(connection, sql));
         } catch (SQLException failure) {
-            transaction.failed(failure); // It may be that of a streamed result, which the driver has read first.
+            transaction.failed(
+                    failure); // The failure may belong to a streamed result, which the driver has read before this
+                              // statement.
             throw failure;
         }
     }

@@ -21,12 +21,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a shared store lock and write its rows in the transaction of an atomic unit. If the unit has none yet and the
- * application has one data source, this begins it, so that rows which the method writes later commit with the objects.
- * Thread-safe.
+ * Lets a shared store lock and write its rows in the transaction of an atomic unit. If the unit has no transaction yet
+ * and the application has one data source, this class begins the transaction, so that rows which the method writes
+ * later commit with the objects. Thread-safe.
  */
 public final class SharedStoreTransactions implements ApplicationTransactions {
-    /** A database that has not shown the store is asked again after this time: the lease may have been missing. */
+    /**
+     * A database in which the store was not found is checked again after this time, because the lease may have been
+     * missing temporarily.
+     */
     private static final long RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final String PERMITTED = "select count(*) filter (where has_schema_privilege(n.oid, 'usage')"
@@ -42,12 +45,12 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
     /** The databases that have the store, by URL and user. */
     private final Set<String> reaching = ConcurrentHashMap.newKeySet();
 
-    /** When a database, or the last one of a source, was found not to have it. */
+    /** The time at which the store was not found in a database, or in the last database that a source led to. */
     private final Map<Object, Long> missed = new ConcurrentHashMap<>();
 
     /**
-     * Whether a source's transactions are above read committed by default. PostgreSQL then fails the lock of any row that
-     * was changed or created after the first statement, so contended calls would fail instead of waiting.
+     * Whether a source's transactions are above read committed by default. PostgreSQL then fails the lock of any row
+     * that was changed or created after the first statement, so contended calls would fail instead of waiting.
      */
     private final Map<TransactionSource, Boolean> usesSnapshots = new ConcurrentHashMap<>();
 
@@ -143,7 +146,10 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
         return !connection.isReadOnly();
     }
 
-    /** A copy of the database lacks the lease of this process. Avoids any error that would abort the transaction. */
+    /**
+     * Returns whether a connection sees the lease of this process, which a copy of the database lacks. Avoids any error
+     * that would abort the transaction.
+     */
     private boolean seesThisProcess(Connection connection) throws SQLException {
         Dialect dialect = Dialect.of(connection);
         if (dialect != database.dialect()
@@ -153,7 +159,7 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
             return false;
         }
         try {
-            store.lease().renewedTerm(); // Another process may have deleted it after a pause.
+            store.lease().renewedTerm(); // Another process may have deleted the lease while this process was paused.
             return Sql.number(
                             connection,
                             qualify("select count(*) from reknit_lease where name = ?"),
@@ -205,7 +211,7 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
 
         @Override
         public void willWrite() {
-            if (transaction instanceof JoinedTransaction joined) { // A manager's transaction always counts.
+            if (transaction instanceof JoinedTransaction joined) { // A manager's transaction always counts as a writer.
                 joined.hasStoreWrites = true;
             }
         }

@@ -71,7 +71,9 @@ final class SpringConnections {
         }
     }
 
-    /** Returns the targets of Spring's routing data source, also behind its proxies; otherwise the data source itself. */
+    /**
+     * Returns the targets of Spring's routing data source, also behind its proxies; otherwise the data source itself.
+     */
     static List<DataSource> routes(DataSource source) {
         if (property(source, "getResolvedDataSources") instanceof Map<?, ?> targets && !targets.isEmpty()) {
             return Stream.concat(
@@ -141,7 +143,10 @@ final class SpringConnections {
                 && !isAfterCommit();
     }
 
-    /** Spring reports a transaction as active during its {@code afterCommit} callbacks. Only the stack shows them. */
+    /**
+     * Returns whether an {@code afterCommit} callback is running. Spring reports the transaction as active during these
+     * callbacks, so only the stack reveals them.
+     */
     private static boolean isAfterCommit() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.filter(

@@ -102,7 +102,7 @@ public final class TransactionSource {
         return List.copyOf(Registry.of(environment).sources());
     }
 
-    /** Makes its transactions known to atomic calls, locks and workflows. */
+    /** Registers this source, so that atomic calls, locks and workflows find its transactions. */
     public void register() {
         deciders.add(new Transactions());
         LeaseRegistry.of(environment).watch(this::atEnd);
@@ -110,7 +110,7 @@ public final class TransactionSource {
         registry.sources().add(0, this);
     }
 
-    /** Removes it from {@link #all}, because its pool closes. */
+    /** Removes this source from {@link #all}, because its pool is closing. */
     public void retire() {
         isRetired = true;
         registry.sources().remove(this);
@@ -126,7 +126,7 @@ public final class TransactionSource {
         return (manager != null && manager.atEnd(task)) || begun.get().stream().anyMatch(each -> each.atEnd(task));
     }
 
-    /** The runtime's view. */
+    /** This source's transactions as the runtime sees them. */
     private final class Transactions implements Deciders.Source {
         @Override
         public @Nullable OuterTransaction current() {
@@ -140,7 +140,7 @@ public final class TransactionSource {
                 spring.take(facade);
             }
             while (!own.isEmpty() && !own.peek().isInTransaction()) {
-                own.pop(); // Another thread has closed it.
+                own.pop(); // Another thread has closed the connection.
             }
             JoinedConnection latest = own.peek();
             try {
@@ -222,7 +222,8 @@ public final class TransactionSource {
             order.release();
             return manager.outside(this, work);
         }
-        if (HikariOverflow.supports(target)) { // It has no tenants, and this works even if it is exhausted.
+        if (HikariOverflow.supports(
+                target)) { // A HikariCP pool has no tenants, and this works even if the pool is exhausted.
             try (Database database = Decisions.borrow(target, commitTimeoutMillis)) {
                 return database.execute((connection, again) -> work.run(connection));
             } catch (IOException failure) {
@@ -242,7 +243,7 @@ public final class TransactionSource {
         coordinator = manager;
     }
 
-    /** Returns its own Jakarta manager, or else that of another data source; null if there is none. */
+    /** Returns this source's Jakarta manager, or else the manager of another data source; null if there is none. */
     @Nullable
     Coordinator coordinator() {
         Coordinator found = coordinator;
@@ -290,12 +291,12 @@ public final class TransactionSource {
         }
     }
 
-    /** This thread has turned auto-commit off on a connection. */
+    /** Records that this thread has turned auto-commit off on a connection. */
     void begun(JoinedConnection by) {
         begun.get().push(by);
     }
 
-    /** This thread will begin no further transaction on a connection. */
+    /** Records that this thread will begin no further transaction on a connection. */
     void ended(JoinedConnection by) {
         begun.get().remove(by);
     }

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement that reports its executions. An <em>update</em> is a statement that yields
- * an update count, and is assumed to write. Any other is a <em>query</em>, and only the database knows whether it wrote.
+ * A statement that reports its executions. An <em>update</em> is a statement that yields an update count, and is
+ * assumed to write. Any other is a <em>query</em>, and only the database knows whether it wrote.
  *
  * @param shown the connection as the application sees it
  * @param prepared the text of a prepared statement; otherwise empty
@@ -34,7 +34,7 @@ public record WatchedStatement(
         BEFORE_UPDATE,
         /** Also before {@code execute}, which may turn out to be an update. */
         BEFORE_QUERY,
-        /** Follows only {@link #BEFORE_QUERY}, as does the next. */
+        /** Follows only {@link #BEFORE_QUERY}, as does the next constant. */
         WAS_UPDATE,
         WAS_QUERY,
         /** The application gets a way to write unobserved: the driver's own objects, or an updatable result set. */

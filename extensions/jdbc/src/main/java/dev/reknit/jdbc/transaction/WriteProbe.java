@@ -28,7 +28,10 @@ record WriteProbe(List<String> baseline) {
         UNKNOWN
     }
 
-    /** Accepts unsupported databases, whose connections work outside of atomic calls. */
+    /**
+     * Returns whether the baseline has to be read at the start of a transaction. Does not fail for an unsupported
+     * database, whose connections still work outside of atomic calls.
+     */
     static boolean isNeededAtStart(Connection connection) throws SQLException {
         try {
             return Dialect.of(connection) == Dialect.MYSQL;

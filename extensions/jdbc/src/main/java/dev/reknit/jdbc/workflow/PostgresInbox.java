@@ -73,7 +73,10 @@ final class PostgresInbox implements RunStore.Inbox {
                 : runs.call("send a message", (connection, again) -> insert(connection, message, payload, again));
     }
 
-    /** After a lost answer, a row with the same time and payload is this message itself. */
+    /**
+     * Inserts a message. On a retry after a lost answer, an existing row with the same time and payload is taken to be
+     * this message.
+     */
     private Delivery insert(Connection connection, Message message, StepRows.Sealed payload, boolean again)
             throws SQLException {
         String sql = "with m as (insert into reknit_message select ?, ?, ?, ?, ?, ?, ?, true, ?, ? where true"

@@ -23,8 +23,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator's view of shared runs. Slow steps have a table of their own, because a change of the run's row would make
- * an atomic step fail at a strict isolation level.
+ * The operator's view of shared runs. Slow steps have a table of their own, because a change of the run's row would
+ * make an atomic step fail at a strict isolation level.
  */
 record PostgresRunIndex(
         PostgresRunStore runs,
@@ -41,7 +41,10 @@ record PostgresRunIndex(
         StringBuilder condition = new StringBuilder("? in ('', name) and strpos(key, ?) > 0");
         List<Object> parameters = new ArrayList<>(List.of(query.name(), query.keyPart()));
         if (query.state() != null) {
-            condition.append(" and state = '").append(query.state().name()).append("'"); // For the partial indexes.
+            condition
+                    .append(" and state = '")
+                    .append(query.state().name())
+                    .append("'"); // The state is a literal, so that the partial indexes can be used.
         }
         if (query.retrying()) {
             condition.append(" and reason = ?");

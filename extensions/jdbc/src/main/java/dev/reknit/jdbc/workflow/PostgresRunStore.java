@@ -29,12 +29,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The runs of a shared store. A run names the {@link ProcessLease} of its owner, and may be claimed once that expires.
- * A claim raises the epoch, and each write of an owner checks it under the row's lock, so safety needs no clock.
+ * The runs of a shared store. A run names the {@link ProcessLease} of its owner, and may be claimed once that lease
+ * expires. A claim raises the epoch, and each write of an owner checks the epoch under the row's lock, so safety needs
+ * no clock.
  *
- * <p>Each write is one statement: one round trip, and no lock that a paused process could keep. A claim whose answer is
- * lost would leave runs with an owner that does not know them, so it marks them with a ticket, by which later claims
- * find them again. Thread-safe.
+ * <p>Each write is one statement, so it takes one round trip and leaves no lock that a paused process could keep. A
+ * claim whose answer is lost would leave runs with an owner that does not know about them. So each claim marks its runs
+ * with a ticket, by which later claims find them again. Thread-safe.
  */
 public final class PostgresRunStore implements RunStore {
     static final String COLUMNS = "name, key, id, version, state, created, due, keep, epoch, claims, cancelled, reason";
@@ -42,7 +43,10 @@ public final class PostgresRunStore implements RunStore {
     private static final String UNSUSPECTED = "claims < " + StoredRun.SUSPECT_CLAIMS;
     static final String ENDED = "state in ('DONE', 'FAILED', 'CANCELLED')";
 
-    /** Unlike {@link Dialect#locking}, it puts no time limit on a transaction of the application. */
+    /**
+     * A condition that makes the commit durable. Unlike {@link Dialect#locking}, it puts no time limit on a transaction
+     * of the application.
+     */
     static final String DURABLY = " and case current_setting('synchronous_commit') when 'remote_apply' then ''"
             + " else set_config('synchronous_commit', 'on', true) end is not null";
 
@@ -62,7 +66,9 @@ public final class PostgresRunStore implements RunStore {
     private final AtomicLong tickets = new AtomicLong();
     private final AtomicLong polls = new AtomicLong();
 
-    /** Maps the ticket (id) of each statement whose outcome is unknown to the value of {@link #polls} when it failed. */
+    /**
+     * Maps the ticket (id) of each statement whose outcome is unknown to the value of {@link #polls} when it failed.
+     */
     private final Map<Long, Long> unanswered = new ConcurrentHashMap<>();
 
     private volatile long clockOffsetMillis;
@@ -274,7 +280,10 @@ public final class PostgresRunStore implements RunStore {
         return "due <= (select " + database.now() + ")";
     }
 
-    /** Renews an expired lease first: others would take a run from it at once. */
+    /**
+     * Returns this process's name as an owner. Renews an expired lease first, because other processes would otherwise
+     * take a claimed run at once.
+     */
     private String owner() {
         ProcessLease own = Objects.requireNonNull(lease);
         try {
@@ -291,7 +300,10 @@ public final class PostgresRunStore implements RunStore {
         return first(call("read a run", (connection, again) -> select(connection, name, key)));
     }
 
-    /** PostgreSQL rejects a NUL. Its driver turns an unpaired surrogate into a question mark, which merges keys. */
+    /**
+     * Rejects a key that cannot be stored. PostgreSQL rejects a NUL, and its driver turns an unpaired surrogate into a
+     * question mark, which would make different keys equal.
+     */
     static void checkKey(String workflow, String key) {
         if (key.codePoints().anyMatch(each -> each == 0 || Character.getType(each) == Character.SURROGATE)) {
             throw new IllegalArgumentException("A key of " + workflow + " contains a NUL or an unpaired surrogate,"

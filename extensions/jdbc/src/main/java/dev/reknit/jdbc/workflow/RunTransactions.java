@@ -40,9 +40,9 @@ final class RunTransactions {
     }
 
     /**
-     * Runs statements in the transaction of this thread. Begins one if an atomic call has none yet.
+     * Runs statements in the transaction of this thread. Begins a transaction if an atomic call has none yet.
      *
-     * @param isStep whether all objects that commit with it have to be shared
+     * @param isStep whether all objects that commit with the transaction have to be shared
      */
     <T> T join(boolean isStep, Sql.Work<T> work) {
         AtomicUnit unit = AtomicUnit.current();
@@ -125,7 +125,10 @@ final class RunTransactions {
         throw otherDatabase();
     }
 
-    /** Asks in the open transaction if there is one, because the pool may have no second connection. */
+    /**
+     * Returns whether a data source reaches the store. Uses the open transaction if there is one, because the pool may
+     * have no second connection.
+     */
     private boolean reaches(TransactionSource source, @Nullable DecidingTransaction open) throws SQLException {
         Boolean known = reachesStore.get(source);
         if (known == null) {

@@ -36,7 +36,10 @@ record StepRows(@Nullable KeyProvider keys) {
     private static final int TAG_BITS = 128;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** The index under which the payload of a message is encrypted, with the id of the message for that of a run. */
+    /**
+     * The index under which the payload of a message is encrypted. The id of the message takes the place of the run's
+     * id.
+     */
     static final int MESSAGE = -1;
 
     /** The columns that {@link #record} reads, of the alias {@code s}. */
@@ -88,7 +91,7 @@ record StepRows(@Nullable KeyProvider keys) {
         try {
             return keys != null && keys.key(id) != null;
         } catch (RuntimeException missing) {
-            return false; // A provider may explain a missing key by an exception.
+            return false; // A provider may report a missing key by throwing an exception.
         }
     }
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
-/** Gives the environment of a test to all threads, and the application's settings to that environment. */
+/** Installs the environment of a test for all threads, and applies the application's settings to that environment. */
 final class WholeApplication implements BeforeEachCallback, AfterEachCallback {
     private static final Namespace NAMESPACE = Namespace.create(WholeApplication.class);
 

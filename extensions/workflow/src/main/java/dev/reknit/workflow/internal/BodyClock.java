@@ -5,16 +5,20 @@ import dev.reknit.workflow.internal.StoredRecord.Kind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time and randomness of a body, which stand still between two steps or waits. Beyond the history, the time is that
- * at which the body really continues. If the body reads it, it is recorded before anything can depend on it. So a history
- * that ends without such a record has not used a time yet, and a body that ignores the clock writes nothing.
+ * The time and randomness that a workflow body sees. Both stay fixed between two steps or waits. After the end of the
+ * history, the time is the real time at which the body continues. If the body reads the time, it is recorded before
+ * anything can depend on it. So a history that ends without such a record has not used a time yet, and a body that
+ * ignores the clock writes nothing.
  */
 final class BodyClock {
     private final RunStore store;
     private final Replay history;
     private final byte[] seed;
 
-    /** Whether a733de17 has started the run. It used the time of the latest record, without recording that. */
+    /**
+     * Whether release a733de17 started the run. That release used the time of the latest record, and wrote no separate
+     * record for it.
+     */
     private final boolean legacy;
 
     private @Nullable Runnable leave;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Distinguishes the failures of an atomic step that are its outcome from those after which its run waits. */
+/** Classifies the failures of an atomic step: a failure is either the step's outcome, or makes its run wait. */
 final class CommitFailures {
     /** SQL states of invalid data, violated constraints, and errors that triggers raise. */
     private static final List<String> REJECTIONS = List.of("09", "22", "23", "27", "2F", "38", "44", "45", "P0");

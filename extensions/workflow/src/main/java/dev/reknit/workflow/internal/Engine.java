@@ -23,7 +23,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The background work for one store: claims due runs for the {@link Workers} of each workflow, and runs the {@link Upkeep}. Thread-safe. */
+/**
+ * The background work for one store: claims due runs for the {@link Workers} of each workflow, and runs the
+ * {@link Upkeep}. Thread-safe.
+ */
 final class Engine {
     static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -43,10 +46,13 @@ final class Engine {
     private final Map<String, Workers> workers = new ConcurrentHashMap<>();
     private final List<Thread> pollers;
 
-    /** The {@linkplain StoredRun#isSuspect suspect} run that is executing. A crash counts against no second one. */
+    /**
+     * The {@linkplain StoredRun#isSuspect suspect} run that is executing. Only one executes at a time, so that a crash
+     * is not counted against a second suspect.
+     */
     private final AtomicReference<@Nullable StoredRun> suspect = new AtomicReference<>();
 
-    /** A shared store has no hook of its own until it holds an object. */
+    /** The exit hook, which is needed because a shared store has no hook of its own until it holds an object. */
     private final @Nullable ExitHook atExit;
 
     private final Map<CountDownLatch, UUID> watchers = new ConcurrentHashMap<>();
@@ -112,8 +118,8 @@ final class Engine {
     }
 
     /**
-     * Claims for each workflow that may have a backlog on its own, so that its older runs hide no others. The rest share
-     * one claim in each poll interval.
+     * Claims due runs. Each workflow that may have a backlog gets a separate claim, so that its older runs do not hide
+     * the runs of other workflows. The remaining workflows share one claim in each poll interval.
      */
     private void dispatch() {
         unreleased.forEach(this::release);
@@ -150,7 +156,7 @@ final class Engine {
             Served workflow = Objects.requireNonNull(versions.get(run.workflow()));
             workersOf(workflow).execute(task(run, workflow));
         }
-        if (runs.size() == limit) { // More may be due.
+        if (runs.size() == limit) { // More runs may be due.
             versions.values().forEach(each -> wake(each.operation.name()));
         }
     }
@@ -178,7 +184,10 @@ final class Engine {
         suspect.compareAndSet(run, null);
     }
 
-    /** Returns how often a run that waits on its thread reads its state, so that many of them put little load on the store. */
+    /**
+     * Returns how often a run that waits on its thread reads its state, so that many of them put little load on the
+     * store.
+     */
     long refreshMillis() {
         return Math.max(
                 TimeUnit.NANOSECONDS.toMillis(POLL_NANOS),
@@ -204,13 +213,17 @@ final class Engine {
         wake(workflow);
     }
 
-    /** Gives a run up, now or once the store is back. Returns false if it has ended or has another owner. */
+    /**
+     * Releases a run, either now or once the store is available again. Returns false if the run has ended or has
+     * another owner.
+     */
     boolean release(StoredRun run, Halt halt) {
         try {
             StoredRun current =
                     halt.getCause() == null && !unreleased.containsKey(run) ? run : store.find(run.name(), run.key());
             boolean active = current != null && current.isActive();
-            if (active) { // An end whose answer was lost must stay.
+            if (active) { // The run may have ended in a write whose answer was lost, and that end must not be
+                          // overwritten.
                 StoredRecord last = halt.unwritten;
                 boolean isMissing = last != null && store.history(run).size() == last.index();
                 store.release(run, halt.state, halt.due, halt.reason, isMissing ? last : null);
@@ -242,7 +255,7 @@ final class Engine {
         }
     }
 
-    /** Sleeps for some or all of a time, so that the caller notices a cancellation or shutdown. */
+    /** Sleeps for the given time or less, so that the caller notices a cancellation or shutdown. */
     void sleep(long millis) throws InterruptedException {
         long nanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, millis));
         environment.clock().sleep(environment.clock() == SystemTime.INSTANCE ? Math.min(nanos, POLL_NANOS) : nanos);

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The engines of an environment, one for each store. A woven call arrives from {@link WorkflowLayers}; {@code Served}
- * begins its run, {@code Execution} replays and extends the history, and {@code StepCall} handles each step. Thread-safe.
+ * begins its run, {@code Execution} replays and extends the history, and {@code StepCall} handles each step.
+ * Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -53,12 +54,18 @@ public final class Engines {
         return Environment.current().part(Engines.class, Engines::new);
     }
 
-    /** Gives a background thread its environment. Binding the system's would only disable the fast paths. */
+    /**
+     * Binds an environment to a background thread. The system environment is not bound, since that would only disable
+     * the fast paths.
+     */
     static Environment.Binding bind(Environment environment) {
         return environment == Environment.system() ? () -> {} : environment.bind();
     }
 
-    /** A test with its own environment also reaches the workflows that a container serves. */
+    /**
+     * Returns the engines of the current environment or, if it has none, of the system environment. So a test with its
+     * own environment also reaches the workflows that a container serves.
+     */
     private static Map<String, Engine> visible() {
         Map<String, Engine> own = current().engines;
         return own.isEmpty() ? Environment.system().part(Engines.class, Engines::new).engines : own;
@@ -322,7 +329,7 @@ public final class Engines {
         return stores;
     }
 
-    @SuppressWarnings("unchecked") // The workflow method declares it.
+    @SuppressWarnings("unchecked") // The workflow method declares the exception.
     static <T extends Throwable> T rethrow(Throwable failure) throws T {
         throw (T) failure;
     }

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass of one thread over a run that this process owns. It reads the history in order while the body repeats its
- * calls, appends to it from there, and ends by releasing the run.
+ * One pass of one thread over a run that this process owns. The execution replays the history in order while the body
+ * repeats its calls, then appends new records, and finally releases the run.
  */
 final class Execution {
     /** A thousand years, which can be added to any time. */
@@ -57,10 +57,12 @@ final class Execution {
     private boolean cancelled;
     private volatile @Nullable Halt halt;
 
-    /** A record that the store has failed to write. It is written with the release, so that its step is not repeated. */
+    /**
+     * A record that the store has failed to write. It is written with the release, so that its step is not repeated.
+     */
     private @Nullable StoredRecord unwritten;
 
-    /** Whether it stops at the end of the history, before any wait, step or write. */
+    /** Whether this execution stops at the end of the history, before any wait, step or write. */
     private boolean onlyReplays;
 
     /** A compensation that is due if the run fails. */
@@ -96,7 +98,7 @@ final class Execution {
      * Executes until the run ends or halts.
      *
      * @param start the first record if the run is new
-     * @return what the caller gets; null if the store knows
+     * @return the outcome for the caller; null if the outcome has to be read from the store
      */
     @Nullable
     Outcome execute(@Nullable StoredRecord start) {
@@ -119,7 +121,9 @@ final class Execution {
         }
     }
 
-    /** Replays a history that has no end, and returns the reason for stopping. It executes no step, and writes nothing. */
+    /**
+     * Replays a history that has no end, and returns the reason for stopping. It executes no step, and writes nothing.
+     */
     Halt verify(List<StoredRecord> saved) {
         CURRENT.set(this);
         onlyReplays = true;
@@ -156,7 +160,7 @@ final class Execution {
                 null, cause instanceof Error ? cause : RunHandle.unfinished(run, stop.state, stop.reason, cause));
     }
 
-    /** Adds the record from which an operator reads the exception. Unlike the run's reason, it is encrypted. */
+    /** Adds the record from which an operator reads the exception. Unlike the run's reason, the record is encrypted. */
     private Halt withBlockRecord(Halt stop) {
         if (stop.unwritten != null || history.size() == 0) {
             return stop;
@@ -216,7 +220,8 @@ final class Execution {
                 recordClock();
             }
             position++;
-            checkCancel(); // First, so that a run that an error blocks can be compensated.
+            checkCancel(); // Check for cancellation first, so that a run that is blocked by an error can still be
+                           // compensated.
             if (failure != null) {
                 checkOutcome(failure);
                 checkProgrammingError(failure);
@@ -250,7 +255,10 @@ final class Execution {
         return outcome;
     }
 
-    /** Blocks if the body has probably met records that other code wrote. A compensation would be irreversible. */
+    /**
+     * Blocks the run if the body has probably failed on records that another version of the code wrote. Failing the run
+     * would start a compensation, which is irreversible.
+     */
     private void checkProgrammingError(Throwable failure) {
         if (history.isResumed()
                 && history.isOver()
@@ -296,7 +304,7 @@ final class Execution {
         return first;
     }
 
-    /** Lets the body continue after a step, which has thrown the exception if there is one. */
+    /** Lets the body continue after a step. {@code failure} is the exception that the step threw, or null. */
     void continueAfterStep(StoredRecord outcome, @Nullable Throwable failure) {
         if (failure != null) {
             delivered.add(failure);
@@ -398,7 +406,7 @@ final class Execution {
         return Objects.requireNonNull(clock).isWaitStartNow();
     }
 
-    /** Notices a cancellation, and halts if the run has another owner. */
+    /** Rereads whether the run is cancelled, and halts if the run has another owner. */
     void refresh() {
         cancelled = stored(this::findOwned)
                 .orElseThrow(() -> suspend(0, new FencedException(run)))
@@ -425,7 +433,10 @@ final class Execution {
         return cancelled && !undoing;
     }
 
-    /** Cancels the body here if the history says so, or if it has ended and cancellation is requested. */
+    /**
+     * Cancels the body here if the history records a cancellation at this position, or if the history has ended and
+     * cancellation is requested.
+     */
     void checkCancel() {
         if (!history.isOver()) {
             if (history.take(Kind.CANCEL, position) != null) {
@@ -468,14 +479,20 @@ final class Execution {
         });
     }
 
-    /** Halts if an atomic step was rolled back because an object was busy. That is no outcome: the run waits. */
+    /**
+     * Halts if an atomic step was rolled back because an object was busy. Such a failure is not the step's outcome, so
+     * the run waits.
+     */
     void checkContention(Exception failure) {
         if (CommitFailures.isContention(failure)) {
             throw suspend(STORE_RETRY_MILLIS, null);
         }
     }
 
-    /** Halts unless a failed commit has certainly left no record. The next execution reads what became of it. */
+    /**
+     * Halts unless a failed commit has certainly left no record. The next execution reads the result of the commit from
+     * the store.
+     */
     void checkRolledBack(Exception failure, boolean keptInMemory) {
         if (keptInMemory
                 || CommitFailures.isOfStore(failure)
@@ -565,7 +582,10 @@ final class Execution {
         return halt(RunState.BLOCKED, now(), describe(reason, cause), cause);
     }
 
-    /** Blocks the run for as long as it has been blocked already, after which this or other code replays it again. */
+    /**
+     * Blocks a run whose code does not fit its history. The run stays blocked for as long as it has been blocked
+     * already, and is then replayed again by this or another version of the code.
+     */
     Halt misfit(String problem, @Nullable Throwable cause) {
         String reason = describe(Halt.MISFIT + problem, cause);
         StoredRecord first = history.sameBlock(reason);

@@ -14,9 +14,9 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exception as text, which an operator can read without its classes. It is stored in a payload, so that it is
- * encrypted with the store, as an array that begins like those of {@link LegacyFailures}. Stack traces are
- * compressed, because a folder store holds its failed runs in the heap.
+ * An exception as text, which an operator can read without the exception's classes. The report is stored in a payload,
+ * so that it is encrypted with the store. Its format is an array that begins like the arrays of {@link LegacyFailures}.
+ * Stack traces are compressed, because a folder store holds its failed runs in the heap.
  *
  * @param trace the stack trace with its causes; empty if it was not recorded
  */
@@ -103,7 +103,7 @@ record FailureReport(String type, @Nullable String message, String trace) {
         });
     }
 
-    /** Returns the serialized exception in a decoded payload; null if a733de17 has written it. */
+    /** Returns the serialized exception in a decoded payload; null if release a733de17 wrote the payload. */
     static byte @Nullable [] state(Object[] parts) {
         return parts.length > STATE ? inflate(parts[STATE]) : null;
     }

@@ -1,7 +1,7 @@
 package dev.reknit.workflow.internal;
 
 /**
- * The run has another owner or epoch, so nothing was written.
+ * Thrown when a run has another owner or epoch, so that nothing was written.
  *
  * @hidden Internal; not part of the API.
  */

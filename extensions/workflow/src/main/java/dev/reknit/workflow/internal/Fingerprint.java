@@ -26,8 +26,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash of arguments that is the same in every process, whatever the order of sets and maps. Objects that are not data,
- * such as services, do not count.
+ * A hash of arguments that is the same in every process, whatever the order of sets and maps. Objects that are not
+ * data, such as services, do not count.
  *
  * @param classes a hash of the names of the application's classes among them
  * @param fields a hash of the names of their fields, or of the versions of their codecs
@@ -50,7 +50,10 @@ record Fingerprint(long value, int classes, int fields) {
         return new Fingerprint(walk.hash(arguments, 0), walk.classes.keySet().hashCode(), walk.classes.hashCode());
     }
 
-    /** Hashes decoded arguments within one process. All are data, so those without visible parts count by encoding. */
+    /**
+     * Hashes decoded arguments, for comparison within one process. All decoded arguments are data, so an argument
+     * without visible parts is hashed by its encoding.
+     */
     static long ofDecoded(@Nullable Object[] arguments, Values values) {
         return new Walk(each -> text(new String(values.encode(each), StandardCharsets.ISO_8859_1))).hash(arguments, 0);
     }
@@ -86,7 +89,10 @@ record Fingerprint(long value, int classes, int fields) {
     private static final class Walk {
         final Map<String, Integer> classes = new HashMap<>();
 
-        /** By depth, so that the hash of a cycle does not depend on where it was entered first. */
+        /**
+         * The hashes of visited objects, kept for each depth, so that the hash of a cycle does not depend on where the
+         * cycle was entered first.
+         */
         private final Map<Object, long[]> known = new IdentityHashMap<>();
 
         private final ToLongFunction<Object> opaque;

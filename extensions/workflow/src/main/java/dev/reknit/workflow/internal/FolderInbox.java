@@ -12,8 +12,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of a folder store, each in the shard of its run. Inserting a message and releasing a run both look for
- * the other under the shard's lock, so no wake-up is lost.
+ * The messages of a folder store, each in the shard of its run. Under the shard's lock, inserting a message checks for
+ * a waiting run, and releasing a run checks for a message, so no wake-up is lost.
  */
 record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
     @Override

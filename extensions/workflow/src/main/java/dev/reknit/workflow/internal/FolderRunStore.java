@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds runs in a few durable objects of a store that one process owns. Queues in memory say when to look at a run. They
- * may have stale entries, so each is checked under the lock of its shard.
+ * Holds runs in a few durable objects of a store that one process owns. In-memory queues record when each run is due.
+ * They may have stale entries, so each entry is checked under the lock of its shard.
  *
  * @hidden Internal; not part of the API.
  */
@@ -101,7 +101,10 @@ public final class FolderRunStore implements RunStore {
         return shard.change(() -> work.apply(shard));
     }
 
-    /** In a transaction, another thread reads, because this one would keep the shard locked until the commit. */
+    /**
+     * Reads a shard. In a transaction the read runs on another thread, because this thread would keep the shard locked
+     * until the commit.
+     */
     <T> T read(RunShard shard, Function<RunShard, T> work) {
         if (AtomicUnit.current() == null || InstanceLock.of(shard).isHeldByCurrentThread()) {
             return shard.read(() -> work.apply(shard));
@@ -152,7 +155,10 @@ public final class FolderRunStore implements RunStore {
         return run;
     }
 
-    /** Makes a waiting run due. Its former entry would otherwise stay in the queue until the timeout, however long. */
+    /**
+     * Makes a waiting run due, and removes its former queue entry. That entry would otherwise stay in the queue until
+     * the timeout, which may be very long.
+     */
     void wake(RunShard shard, StoredRun run) {
         put(
                 shard,
@@ -160,7 +166,7 @@ public final class FolderRunStore implements RunStore {
                 false);
         Engines.afterTransaction(() -> {
             StoredRun current = find(run.name(), run.key());
-            if (current == null || BY_DUE.compare(current, run) != 0) { // Unless it was rolled back.
+            if (current == null || BY_DUE.compare(current, run) != 0) { // Keep the entry if the change was rolled back.
                 queue(run.workflow()).remove(run);
             }
         });

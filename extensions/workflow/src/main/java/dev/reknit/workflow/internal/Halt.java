@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 final class Halt extends Error {
     private static final long serialVersionUID = 1;
 
-    /** Begins the reason of a run that other code may be able to continue. */
+    /** The prefix of the reason of a run that another version of the code may be able to continue. */
     static final String MISFIT = "its code does not fit: ";
 
-    /** Begins the reason of a mismatch; in a733de17, without {@link #MISFIT}. */
+    /** The prefix of the reason for a mismatch. Release a733de17 wrote it without {@link #MISFIT}. */
     static final String MISMATCH = "its history has ";
 
     final RunState state;
@@ -27,7 +27,9 @@ final class Halt extends Error {
         this.unwritten = unwritten;
     }
 
-    /** Returns whether a blocked run is replayed again when it is due. That is safe, because a replay has no effects. */
+    /**
+     * Returns whether a blocked run is replayed again when it is due. That is safe, because a replay has no effects.
+     */
     static boolean isRetriedAutomatically(String reason) {
         return reason.startsWith(MISFIT) || reason.startsWith(MISMATCH);
     }

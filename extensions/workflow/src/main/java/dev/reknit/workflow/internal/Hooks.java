@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Hooks {
-    /** Wrap each attempt of a step, inside its policies. */
+    /** Hooks that wrap each attempt of a step, inside its policies. */
     public static final List<Around> AROUND = new CopyOnWriteArrayList<>();
 
-    /** Report a transaction of the calling thread that Reknit may not know. */
+    /** Hooks that report whether the calling thread is in a transaction that Reknit may not know about. */
     public static final List<BooleanSupplier> IN_TRANSACTION = new CopyOnWriteArrayList<>();
 
-    /** Observe the records. */
+    /** Listeners that observe the writing of records. */
     public static final List<RecordListener> LISTENERS = new CopyOnWriteArrayList<>();
 
     private Hooks() {}
@@ -32,7 +32,10 @@ public final class Hooks {
         Object around(@Nullable Object self, Method method, Callable<@Nullable Object> attempt) throws Exception;
     }
 
-    /** An error from it drops the execution as a crash would, and reaches the caller. The next call replays. */
+    /**
+     * Observes the writing of records. An error thrown by a listener drops the execution as a crash would, and reaches
+     * the caller. The next call replays the run.
+     */
     @FunctionalInterface
     public interface RecordListener {
         /** Called before a record is written, and again when it is durable. */

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds the exceptions that a733de17 recorded as class, message, cause and fields. It tries constructors exactly as
- * that release did, because a replay must take the branch that the first execution took.
+ * Rebuilds the exceptions that release a733de17 recorded as class, message, cause and fields. Tries constructors
+ * exactly as that release did, because a replay must take the branch that the first execution took.
  */
 final class LegacyFailures {
     private LegacyFailures() {}

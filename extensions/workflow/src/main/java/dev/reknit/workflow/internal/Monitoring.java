@@ -93,7 +93,7 @@ final class Monitoring {
                 ManagementFactory.getPlatformMBeanServer().unregisterMBean(bean);
             }
         } catch (JMException gone) {
-            // The container has removed it.
+            // The container has already unregistered the MXBean.
         }
     }
 }

@@ -122,7 +122,7 @@ final class Operation {
                 : workflow().name();
     }
 
-    /** Matches {@link StoredRun#workflow}. */
+    /** Returns the name with the version, in the format of {@link StoredRun#workflow}. */
     String versionedName() {
         return name() + "#" + workflow().version();
     }
@@ -156,7 +156,10 @@ final class Operation {
                 + ". Pass a string, a number, a UUID or an enum constant");
     }
 
-    /** Returns whether this workflow's body has called a method directly, and no handler of it would see an error. */
+    /**
+     * Returns whether this workflow's body has called a method directly, and no exception handler in the body would see
+     * an error thrown by that call.
+     */
     boolean canUnwind(Class<?> owner, String called) {
         if (isStep()) {
             return true;

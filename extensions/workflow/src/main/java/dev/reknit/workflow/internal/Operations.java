@@ -128,7 +128,10 @@ public final class Operations implements WorkflowsMXBean {
         reset(run, RunState.WAITING, store.now(), RETRY, records);
     }
 
-    /** Drops only a final failure of a step, or timeout of a wait: the body has handled any earlier one. */
+    /**
+     * Returns the number of records that a retry keeps. Only a final failure of a step or a final timeout of a wait is
+     * dropped, because the body has handled any earlier one.
+     */
     private int recordsBeforeFailure(StoredRun run) {
         List<StoredRecord> history = store.index().records(run);
         if (history.stream().anyMatch(each -> each.position() < 0)) {

@@ -23,7 +23,7 @@ final class ProgrammingErrors {
     private ProgrammingErrors() {}
 
     /**
-     * Returns whether an exception is one of them.
+     * Returns whether an exception indicates such a bug.
      *
      * @param afterTimeout whether a wait for a message has just timed out, so that {@code orElseThrow()} is deliberate
      */

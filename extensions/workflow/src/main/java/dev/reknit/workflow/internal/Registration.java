@@ -15,7 +15,7 @@ public final class Registration implements Workflows.Serving {
         this.workflows = workflows;
     }
 
-    /** Lets the engine claim their runs. */
+    /** Lets the engine claim the runs of these workflows. */
     public void resume() {
         for (Served each : workflows) {
             each.resumed = true;

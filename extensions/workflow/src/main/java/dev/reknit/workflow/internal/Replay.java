@@ -4,7 +4,10 @@ import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The place of one execution in the history of its run: first among the stored records, then after those it appends. */
+/**
+ * The position of one execution in the history of its run: first among the stored records, and then after the records
+ * that the execution appends.
+ */
 final class Replay {
     private final List<StoredRecord> stored;
     private int next = 1;
@@ -36,7 +39,7 @@ final class Replay {
         resumed = true;
     }
 
-    /** Consumes the next record if it has a kind and position; otherwise returns null. */
+    /** Consumes the next record if it has the given kind and position; otherwise returns null. */
     @Nullable
     StoredRecord take(Kind kind, int position) {
         StoredRecord record = peek();

@@ -28,7 +28,7 @@ final class RestoreGuard {
         }
     }
 
-    /** Records that the restored runs are durably held back, so that later runs are not. */
+    /** Records that the restored runs have been durably held back, so that runs started later are not held back. */
     void markHandled() {
         if (folder == null) {
             return;

@@ -18,7 +18,7 @@ public interface RunReader {
     @Nullable
     History find(String name, String key);
 
-    /** Returns the first runs that match a query. The default knows no messages, steps or owners. */
+    /** Returns the first runs that match a query. The default implementation reports no messages, steps or owners. */
     default List<Summary> search(Query query, int limit) {
         return RunViews.all(this)
                 .map(RunViews::withoutRecords)
@@ -28,7 +28,10 @@ public interface RunReader {
                 .toList();
     }
 
-    /** Returns a run with its records and their exceptions; null if there is none. The default knows only classes. */
+    /**
+     * Returns a run with its records and their exceptions; null if there is no such run. The default implementation
+     * reports only the classes of the exceptions.
+     */
     default @Nullable Report report(String name, String key) {
         History history = find(name, key);
         return history == null
@@ -117,17 +120,17 @@ public interface RunReader {
     enum Activity {
         /** The run is blocked or has ended, or its records are not known. */
         NONE,
-        /** It waits for a free thread, or for a process that serves it. */
+        /** The run waits for a free thread, or for a process that serves its workflow. */
         QUEUED,
-        /** Its body or a step is executing. */
+        /** The run's body or one of its steps is executing. */
         EXECUTING,
-        /** It is in a sleep. */
+        /** The run is sleeping. */
         SLEEPING,
-        /** It waits for a message. */
+        /** The run waits for a message. */
         RECEIVING,
         /** The latest attempt of a step has failed, and another follows. */
         RETRYING,
-        /** It was executing, and has no live owner. */
+        /** The run was executing, and has no live owner. */
         STRANDED
     }
 

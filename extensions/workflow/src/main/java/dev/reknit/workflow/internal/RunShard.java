@@ -21,7 +21,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A durable object with some of the runs of a folder store. Its maps are used only within {@link #change} and {@link #read}. */
+/**
+ * A durable object with some of the runs of a folder store. Its maps are used only within {@link #change} and
+ * {@link #read}.
+ */
 @Checkpointed(name = "reknit.runs", journal = JournalMode.EFFECTS)
 final class RunShard implements StoreChoice {
     @Key
@@ -31,7 +34,7 @@ final class RunShard implements StoreChoice {
     private final Map<String, StoredRun> runs = new HashMap<>();
     private final Map<UUID, List<Entry>> records = new HashMap<>();
 
-    /** The session of the store that owns each run. That of an earlier process owns nothing. */
+    /** For each run, the store session that owns it. A session of an earlier process no longer counts as an owner. */
     private final Map<UUID, UUID> owners = new HashMap<>();
 
     /** The messages for each key, in the order of their commits. */
@@ -172,7 +175,7 @@ final class RunShard implements StoreChoice {
         return unreceived > 0;
     }
 
-    /** Passes on the messages whose key has no run. */
+    /** Passes each message whose key has no run to an action. */
     void forEachEarlyLetter(Consumer<Letter> action) {
         for (Map.Entry<String, Map<UUID, Letter>> each : letters.entrySet()) {
             if (!runs.containsKey(each.getKey())) {
