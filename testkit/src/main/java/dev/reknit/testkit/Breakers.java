@@ -86,7 +86,10 @@ public final class Breakers {
         }
     }
 
-    /** Changes each breaker once, so that it can then leave the state by itself. */
+    /**
+     * A state change that is applied to each breaker only once, so that the breaker can later leave that state by
+     * itself.
+     */
     private record Command(Consumer<Control> change, Set<String> changed) {}
 
     /** A selection of breakers. */
@@ -134,7 +137,7 @@ public final class Breakers {
 
         private void apply(Consumer<Control> change) {
             command = new Command(change, ConcurrentHashMap.newKeySet());
-            // Existing plans are rebuilt, and so reach planned().
+            // Rebuilding the existing plans makes each of them pass through planned().
             environment.replan();
         }
 

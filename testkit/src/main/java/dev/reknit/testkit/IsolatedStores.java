@@ -17,9 +17,9 @@ import org.junit.jupiter.api.extension.TestInstancePreDestroyCallback;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Gives each test instance empty stores and new breakers, limits and budgets from its construction on. Each test class
- * gets a separate set for its static methods. JUnit detects this extension; it acts only if the parameter
- * {@value #PARAMETER} is true.
+ * Gives each test instance empty stores and new breakers, limits and budgets, starting at its construction. Each test
+ * class gets a separate set for its static methods. JUnit detects this extension automatically; the extension acts only
+ * if the parameter {@value #PARAMETER} is true.
  *
  * @hidden Internal; not part of the API.
  */
@@ -82,7 +82,10 @@ public final class IsolatedStores
         TestInstancePreDestroyCallback.preDestroyTestInstances(context, each -> end(each.getClass()));
     }
 
-    /** Sequential tests keep their environment, with its configuration, listeners and older threads. */
+    /**
+     * Begins an isolation. Sequential tests keep their environment, including its configuration, its listeners and the
+     * threads that already use it.
+     */
     private static void begin(Object owner, ExtensionContext context) {
         if (!isEnabled(context)) {
             return;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordedEvents implements Listener {
     private final List<Event> events = new ArrayList<>();
 
-    /** Creates a record without events. */
+    /** Creates an empty recorder. */
     public RecordedEvents() {}
 
     @Override
@@ -31,18 +31,21 @@ public final class RecordedEvents implements Listener {
         events.add(event);
     }
 
-    /** All events. */
+    /** Returns all recorded events. */
     public synchronized List<Event> all() {
         return List.copyOf(events);
     }
 
-    /** The events of a type, such as {@code Event.GaveUp.class}, or of all types with a site: {@code Event.AtSite.class}. */
+    /**
+     * Returns the events of a type, such as {@code Event.GaveUp.class}. {@code Event.AtSite.class} selects all events
+     * that have a site.
+     */
     public <E extends Event> List<E> of(Class<E> type) {
         return all().stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     /**
-     * The one event of a type.
+     * Returns the only event of a type.
      *
      * @throws AssertionError if there is none or more than one; the message shows all events
      */
@@ -78,12 +81,12 @@ public final class RecordedEvents implements Listener {
         return found.get(0);
     }
 
-    /** Forgets the events so far. */
+    /** Discards the events recorded so far. */
     public synchronized void clear() {
         events.clear();
     }
 
-    /** One event per line. */
+    /** Returns the events, one per line. */
     @Override
     public String toString() {
         List<Event> all = all();

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * The JUnit Jupiter extension behind {@link ReknitTest}. Registered without that annotation, by {@code @ExtendWith}, it
- * uses the annotation's defaults.
+ * The JUnit Jupiter extension behind {@link ReknitTest}. If it is registered with {@code @ExtendWith} instead of that
+ * annotation, it uses the annotation's defaults.
  */
 public final class ReknitExtension implements BeforeEachCallback, AfterEachCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(ReknitExtension.class);
@@ -76,7 +76,7 @@ public final class ReknitExtension implements BeforeEachCallback, AfterEachCallb
         return session.give(parameter.getParameter().getType());
     }
 
-    /** The annotation on the method, else on its class, else on a class around that. */
+    /** Returns the annotation of the test method, or else of its class, or else of an enclosing class. */
     private static Optional<ReknitTest> settings(ExtensionContext context) {
         Optional<ExtensionContext> at = Optional.of(context);
         while (at.isPresent()) {

@@ -45,7 +45,7 @@ public @interface ReknitTest {
 
     /**
      * The seed for jitter; 0 for a new seed in each run. The JUnit configuration parameter or system property
-     * {@code reknit.seed} wins. A test that fails names its seed.
+     * {@code reknit.seed} takes precedence. A test that fails reports its seed.
      */
     long seed() default 0;
 
@@ -59,14 +59,15 @@ public @interface ReknitTest {
     /**
      * Whether each commit of a durable object is compared with the stored state, and each rollback with a deep copy
      * from before the call. A difference fails the call with an {@link AssertionError} that names the path, and fails
-     * the test even if that is caught. Each call then takes time proportional to the whole state. If false, the system
-     * property {@code reknit/verify} applies.
+     * the test even if the error is caught. Each call then takes time proportional to the whole state. If false, the
+     * system property {@code reknit/verify} applies.
      */
     boolean verify() default false;
 
     /**
-     * Whether small states are also compared as a whole, as in production. That can hide a change which a large state
-     * would lose, so false lets a small test state stand for a large one. False implies {@link #verify}.
+     * Whether small states are also compared as a whole, as in production. That comparison can hide the fact that a
+     * change would be lost in a large state. Set this to false to make a small test state behave like a large state;
+     * false implies {@link #verify}.
      */
     boolean fallbackComparisons() default true;
 }

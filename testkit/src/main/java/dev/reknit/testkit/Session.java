@@ -45,7 +45,7 @@ final class Session {
     private Session(VirtualTime time, long seed) {
         this.time = time;
         this.seed = seed;
-        // Unlike the newer generators this one may be shared by threads.
+        // Unlike the newer generators, Random may be shared by threads.
         random = new Random(seed);
         environment = new Environment(
                 time,
@@ -85,7 +85,9 @@ final class Session {
                 Verification.enable(environment, withFallbacks ? Verification.Level.ON : Verification.Level.STRICT);
     }
 
-    /** Fails if a verification has failed, since the code under test may have caught that. */
+    /**
+     * Fails the test if a verification has failed, since the code under test may have caught the verification error.
+     */
     void checkVerified() {
         for (StoreEvent.Noticed each : events.of(StoreEvent.Noticed.class)) {
             if (each.eventCode() == StoreCode.VERIFICATION_FAILED) {

@@ -33,7 +33,7 @@ final class StruckStage extends CompletableFuture<@Nullable Object> {
                 cancelAttempt(true);
             }
         } else if (returned instanceof Future<?> future) {
-            // There is nobody else to wait for it, and the test wants its result.
+            // No other thread waits for a plain future, and the test needs its result, so block here.
             complete(future.get());
         } else {
             complete(returned);

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports that classes which a test uses are annotated but not woven: an IDE compiled them, or their module has no
- * plugin. It is attached only to the failure of a test, since a test that succeeds may not need the policies.
+ * Reports that classes used by a test are annotated but not woven, because an IDE compiled them or their module lacks
+ * the plugin. The report is attached only to a failed test, since a test that succeeds may not need the policies.
  */
 final class Unwoven extends Throwable {
     private static final long serialVersionUID = 1;
@@ -47,7 +47,7 @@ final class Unwoven extends Throwable {
                     found.add(type);
                 }
             } catch (ClassNotFoundException | LinkageError | RuntimeException notToBeLookedAt) {
-                // The test's own failure says more.
+                // Ignored, because the test's own failure is more informative.
             }
         }
         return found.isEmpty() ? null : new Unwoven(found);

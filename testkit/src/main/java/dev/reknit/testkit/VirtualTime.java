@@ -33,19 +33,22 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain #manual() manual} time for such tests.
  */
 public final class VirtualTime implements Clock, Scheduler {
-    /** Near the end of the range, so that a comparison that {@link System#nanoTime()} forbids fails. */
+    /**
+     * The initial clock value. It is close to overflow, so that code fails if it compares times in a way that
+     * {@link System#nanoTime()} forbids.
+     */
     private static final long ORIGIN = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(10);
 
     private final boolean autoAdvance;
 
-    /** Guards all fields below. Threads that wait for time or for an event wait on it. */
+    /** Guards all fields below. Threads that wait for time or for an event wait on this lock. */
     private final Object lock = new Object();
 
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos).thenComparingLong(Task::number));
     private final List<Throwable> failures = new ArrayList<>();
 
-    /** Since the beginning of time. */
+    /** The virtual time elapsed since creation. */
     private long nowNanos;
 
     private long scheduled;
@@ -106,7 +109,10 @@ public final class VirtualTime implements Clock, Scheduler {
         }
     }
 
-    /** Where time is auto-advancing, moves it to the next task, or to the end of the wait. */
+    /**
+     * Waits for at most the given time. If time is auto-advancing, advances it to the next task or to the end of the
+     * wait, whichever comes first.
+     */
     @Override
     public void park(long nanos) {
         if (nanos <= 0) {
@@ -136,10 +142,10 @@ public final class VirtualTime implements Clock, Scheduler {
     }
 
     /**
-     * Advances time and runs the tasks that fall due, including those that they schedule.
+     * Advances time and runs the tasks that fall due, including tasks that they schedule.
      *
-     * @param by 0 or more; 0 runs what is due now
-     * @throws IllegalArgumentException if {@code by} is negative; nothing has happened then
+     * @param by 0 or more; 0 runs the tasks that are already due
+     * @throws IllegalArgumentException if {@code by} is negative; time does not advance in that case
      */
     public void advance(Duration by) {
         if (by.isNegative()) {

@@ -81,7 +81,8 @@ final class BuildTracking implements TrackingDecisions.Scope {
     }
 
     /**
-     * Returns the part of the runtime that the module's woven classes will call but that it does not require, or null.
+     * Returns the part of the runtime that the module's woven classes will call but that the module does not require,
+     * or null if there is none.
      */
     @Nullable
     RuntimePart missingIn(String module) {
@@ -146,8 +147,8 @@ final class BuildTracking implements TrackingDecisions.Scope {
     }
 
     /**
-     * Whether a class needs weaving. A class woven in place earlier does not, as long as it is consistent with the
-     * others.
+     * Returns whether a class needs weaving. A class that an earlier build wove in place needs none, as long as it is
+     * consistent with the other classes.
      */
     private boolean needsWeaving(String name, byte[] classFile) {
         if (!weaver.mayConcern(classFile, index::passesOnAnnotations) && weaver.letPass(name)) {

@@ -159,7 +159,8 @@ public final class LoaderRewriter {
             super.visitInsn(Opcodes.POP);
             super.visitLabel(own);
             frame(Opcodes.F_SAME);
-            super.visitInsn(Opcodes.NOP); // keeps this frame apart from one that the method may begin with
+            super.visitInsn(
+                    Opcodes.NOP); // separates this stack map frame from a frame at the start of the original code
         }
 
         @Override

@@ -67,7 +67,10 @@ public final class ModuleDeclaration {
         return new String(classFile, StandardCharsets.ISO_8859_1).contains(HASHES);
     }
 
-    /** Returns the part to require: {@code needed}, or a larger part if the module opens packages to that one. */
+    /**
+     * Returns the part of the runtime to require: {@code needed}, or a larger part if the module opens packages to that
+     * larger part.
+     */
     public RuntimePart toRequire(RuntimePart needed) {
         return Stream.of(RuntimePart.values())
                 .filter(each -> descriptor.opens().stream()
@@ -106,7 +109,10 @@ public final class ModuleDeclaration {
                 .orElse(RuntimePart.ALL.module());
     }
 
-    /** Whether the runtime has reflective access to a package. Opening it to one runtime module opens it to all. */
+    /**
+     * Returns whether the runtime has reflective access to a package. Opening the package to one runtime module opens
+     * it to all of them.
+     */
     public boolean opens(String packageName) {
         return descriptor.isOpen()
                 || descriptor.opens().stream()

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** An artifact of the runtime, which is also a module. Each depends on the ones before it. */
+/** An artifact of the runtime, which is also a Java module. Each part depends on the parts declared before it. */
 public enum RuntimePart {
     /** Call policies, such as retries and timeouts. */
     POLICIES("policies", "dev/reknit/runtime/Woven", "dev/reknit/runtime/"),
@@ -65,7 +65,7 @@ public enum RuntimePart {
         return classPath.find(witness).isPresent();
     }
 
-    /** The part that woven classes need, by the names in their class files. */
+    /** Returns the part that woven classes need, judging by the names in their class files. */
     public static RuntimePart neededBy(Collection<byte[]> classFiles) {
         RuntimePart needed = POLICIES;
         for (byte[] each : classFiles) {

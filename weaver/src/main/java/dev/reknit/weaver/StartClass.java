@@ -6,9 +6,9 @@ import dev.reknit.weaver.model.RawClassFile;
 import java.util.List;
 
 /**
- * A special case for an application's main class. It is loaded before its nested classes, and once it has been left
- * unwoven, they can no longer be tracked. So the main class concerns the weaver if one of its nested classes mentions
- * Reknit. Inspecting the nested classes of every class would slow down start-up too much.
+ * Handles the special case of an application's main class. The main class is loaded before its nested classes, and if
+ * it is left unwoven, they can no longer be tracked. It is therefore relevant to the weaver if one of its nested
+ * classes mentions Reknit. Inspecting the nested classes of every class would slow down start-up too much.
  */
 final class StartClass {
     private static final List<String> NESTED = List.of("NestMembers", "InnerClasses");

@@ -104,7 +104,7 @@ public final class Weaver {
         return mayConcern(new RawClassFile(classFile), passesOn, near);
     }
 
-    /** As the other {@code mayConcern}, for a caller that has already scanned the class file. */
+    /** Like the other {@code mayConcern} methods, but for a caller that has already scanned the class file. */
     public boolean mayConcern(RawClassFile raw, Predicate<String> passesOn, ClassIndex.ClassFiles near) {
         byte[] classFile = raw.bytes();
         return Prefilter.of(raw).mayHaveAnnotations(passesOn)
@@ -214,7 +214,9 @@ public final class Weaver {
                         "objects of the class cannot be saved, because " + why));
     }
 
-    /** Returns how a class is tracked, or null if it is not. A null result is final. */
+    /**
+     * Returns how a class is tracked, or null if it is not tracked. A decision not to track a class is never revised.
+     */
     @Nullable
     TrackedNest nest(ClassModel type, byte[] classFile, ClassIndex index) {
         if (ownership == null) {
@@ -225,7 +227,7 @@ public final class Weaver {
         return nest != null || ownership.letPass(type.name()) ? nest : ownership.nest(type, classFile, plans);
     }
 
-    /** The woven class; null if there is nothing to weave. */
+    /** Returns the woven class file, or null if there is nothing to weave. */
     static byte @Nullable [] rewrite(
             byte[] classFile, ClassModel type, ClassPlan plan, @Nullable TrackedNest nest, ClassIndex index) {
         if (nest != null) {

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of weaving one class.
  *
- * @param classFile the woven class; null if it stays as it is
- * @param alreadyWoven whether it stays as it is because it was woven before
- * @param report its guarded members and what is wrong with its annotations
+ * @param classFile the woven class; null if the class is unchanged
+ * @param alreadyWoven whether the class is unchanged because it was woven before
+ * @param report the guarded members of the class, and the problems with its annotations
  */
 @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
 public record Weaving(byte @Nullable [] classFile, boolean alreadyWoven, ClassReport report) {}

@@ -59,7 +59,7 @@ public final class Heirs {
     }
 
     /** A subclass such as a container generates, which delegates its calls. */
-    @SuppressWarnings("TypeName") // as containers name theirs
+    @SuppressWarnings("TypeName") // containers name their generated subclasses this way
     public static class Near$$Proxy extends Near {
         public Near$$Proxy(IntSupplier script) {
             super(script);

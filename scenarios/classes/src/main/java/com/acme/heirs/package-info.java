@@ -1,6 +1,6 @@
 /**
- * Classes that inherit annotations, as an application has them: nothing in the class file of a subclass mentions
- * Reknit, debug information of its own package neither. Start reading at {@link com.acme.heirs.Base}.
+ * Application-style classes that inherit annotations. Nothing in the class file of a subclass mentions Reknit, not even
+ * the package name in its debug information. Start reading at {@link com.acme.heirs.Base}.
  */
 @NullMarked
 package com.acme.heirs;

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 public final class Alternates {
     private Alternates() {}
 
-    /** On the methods that are called. */
+    /** Has the policy on the methods that the test calls. */
     public static class OnMethod implements Cell {
         @Redundant(alternates = "other")
         @Override
@@ -94,7 +94,7 @@ public final class Alternates {
         }
     }
 
-    /** On generic methods. */
+    /** Has the policy on generic methods. */
     public static final class Generic implements Cell {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -111,7 +111,7 @@ public final class Alternates {
             return body.call();
         }
 
-        @SuppressWarnings("unchecked") // called for texts only
+        @SuppressWarnings("unchecked") // only called with strings
         private <T> T other(Callable<T> body) {
             return (T) "other";
         }
@@ -126,7 +126,7 @@ public final class Alternates {
         }
     }
 
-    /** On a method and on the one that it calls by {@code super}. */
+    /** Has the policy both on an overriding method and on the superclass method that it calls. */
     public static final class Twice extends OnMethod {
         @Redundant(alternates = "other")
         @Override
@@ -160,7 +160,7 @@ public final class Alternates {
         public abstract CompletionStage<String> later(Callable<CompletionStage<String>> body) throws Exception;
     }
 
-    /** On abstract methods of a superclass. */
+    /** Inherits the policy from abstract methods of its superclass. */
     public static final class OfBodiless extends Bodiless {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -190,7 +190,7 @@ public final class Alternates {
         CompletionStage<String> later(Callable<CompletionStage<String>> body) throws Exception;
     }
 
-    /** On methods of an interface. */
+    /** Inherits the policy from interface methods. */
     public static final class OfContract implements Contract, Cell {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -220,7 +220,7 @@ public final class Alternates {
         CompletionStage<String> later(L body) throws Exception;
     }
 
-    /** On methods of a generic interface, which bridges implement. */
+    /** Inherits the policy from the methods of a generic interface, which it implements through bridge methods. */
     public static final class OfGenericContract
             implements GenericContract<Callable<String>, Callable<CompletionStage<String>>>, Cell {
         @Override

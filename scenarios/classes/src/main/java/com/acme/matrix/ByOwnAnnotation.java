@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 public final class ByOwnAnnotation {
     private ByOwnAnnotation() {}
 
-    /** On the methods. */
+    /** Has the custom annotation on its methods. */
     public static class OnMethod implements Cell {
         @RemoteCall
         @Override
@@ -22,7 +22,7 @@ public final class ByOwnAnnotation {
         }
     }
 
-    /** On the class. */
+    /** Has the custom annotation on the class. */
     @RemoteCall("all")
     public static class OnClass implements Cell {
         @Override
@@ -36,7 +36,7 @@ public final class ByOwnAnnotation {
         }
     }
 
-    /** On the methods, through a custom annotation that is itself annotated with another. */
+    /** Has a custom annotation on its methods that gets the policies from another custom annotation. */
     public static class Deeper implements Cell {
         @Partner
         @Override
@@ -51,7 +51,7 @@ public final class ByOwnAnnotation {
         }
     }
 
-    /** On a superclass. */
+    /** Inherits the custom annotation from its superclass. */
     public static final class OfOnClass extends OnClass {
         @Override
         public String call(Callable<String> body) throws Exception {

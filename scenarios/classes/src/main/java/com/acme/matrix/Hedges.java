@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 public final class Hedges {
     private Hedges() {}
 
-    /** On the methods that are called. */
+    /** Has the policy on the methods that the test calls. */
     public static class OnMethod implements Cell {
         @Hedge(delay = 20)
         @Override
@@ -74,7 +74,7 @@ public final class Hedges {
         }
     }
 
-    /** On generic methods. */
+    /** Has the policy on generic methods. */
     public static final class Generic implements Cell {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -97,7 +97,7 @@ public final class Hedges {
         }
     }
 
-    /** On a method and on the one that it calls by {@code super}. */
+    /** Has the policy both on an overriding method and on the superclass method that it calls. */
     public static final class Twice extends OnMethod {
         @Hedge(delay = 20)
         @Override
@@ -123,7 +123,7 @@ public final class Hedges {
         public abstract CompletionStage<String> later(Callable<CompletionStage<String>> body) throws Exception;
     }
 
-    /** On abstract methods of a superclass. */
+    /** Inherits the policy from abstract methods of its superclass. */
     public static final class OfBodiless extends Bodiless {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -145,7 +145,7 @@ public final class Hedges {
         CompletionStage<String> later(Callable<CompletionStage<String>> body) throws Exception;
     }
 
-    /** On methods of an interface. */
+    /** Inherits the policy from interface methods. */
     public static final class OfContract implements Contract, Cell {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -167,7 +167,7 @@ public final class Hedges {
         CompletionStage<String> later(L body) throws Exception;
     }
 
-    /** On methods of a generic interface, which bridges implement. */
+    /** Inherits the policy from the methods of a generic interface, which it implements through bridge methods. */
     public static final class OfGenericContract
             implements GenericContract<Callable<String>, Callable<CompletionStage<String>>>, Cell {
         @Override
@@ -181,7 +181,7 @@ public final class Hedges {
         }
     }
 
-    /** On the class that is called. */
+    /** Has the policy on the class itself. */
     @Hedge(delay = 20)
     public static class OnClass implements Cell {
         @Override
@@ -195,7 +195,7 @@ public final class Hedges {
         }
     }
 
-    /** On a superclass only. */
+    /** Has the policy only through its superclass. */
     public static class Inherited extends OnClass {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -208,7 +208,7 @@ public final class Hedges {
         }
     }
 
-    /** On the superclass of an anonymous class. */
+    /** Returns an instance of an anonymous class that inherits the policy from its superclass. */
     public static Cell anonymous() {
         return new OnClass() {
             @Override
@@ -223,7 +223,7 @@ public final class Hedges {
         };
     }
 
-    /** On a superclass, both of whose methods run. */
+    /** Inherits the policy from its superclass, and calls the superclass methods from its overrides. */
     public static final class Deep extends OnClass {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -240,7 +240,7 @@ public final class Hedges {
     @Hedge(delay = 20)
     public interface Api {}
 
-    /** On an interface. */
+    /** Inherits the policy from an annotated interface. */
     public static final class OfApi implements Api, Cell {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -253,7 +253,7 @@ public final class Hedges {
         }
     }
 
-    /** On an interface, of a record. */
+    /** A record that inherits the policy from an annotated interface. */
     public record OfRecord(String name) implements Api, Cell {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -266,7 +266,7 @@ public final class Hedges {
         }
     }
 
-    /** On a record. */
+    /** A record that is annotated with the policy. */
     @Hedge(delay = 20)
     public record Record(String name) implements Cell {
         @Override
@@ -280,7 +280,7 @@ public final class Hedges {
         }
     }
 
-    /** On an enum, for the body of its constant. */
+    /** An enum whose policy applies to the body of its constant. */
     @Hedge(delay = 20)
     public enum Constant implements Cell {
         /** The only constant. */
@@ -297,7 +297,7 @@ public final class Hedges {
         }
     }
 
-    /** On an interface, for its own default methods. */
+    /** An interface whose policy applies to its own default methods. */
     @Hedge(delay = 20)
     public interface WithBodies extends Cell {
         @Override
@@ -311,7 +311,7 @@ public final class Hedges {
         }
     }
 
-    /** Implements nothing. */
+    /** Inherits the default methods and overrides none of them. */
     public static final class OfWithBodies implements WithBodies {}
 
     /** A custom annotation that carries the policy. */
@@ -324,7 +324,7 @@ public final class Hedges {
     @Retention(RetentionPolicy.RUNTIME)
     public @interface PartnerCall {}
 
-    /** On the methods, by another annotation. */
+    /** Gets the policy from a custom annotation on its methods. */
     public static final class OfOwn implements Cell {
         @SlowCall
         @Override
@@ -339,7 +339,7 @@ public final class Hedges {
         }
     }
 
-    /** On the methods, by another annotation that carries it. */
+    /** Gets the policy through two levels of custom annotations on its methods. */
     public static final class OfDeeper implements Cell {
         @PartnerCall
         @Override
@@ -354,7 +354,7 @@ public final class Hedges {
         }
     }
 
-    /** On the class, by another annotation. */
+    /** Gets the policy from a custom annotation on the class. */
     @SlowCall
     public static class OfOwnOnClass implements Cell {
         @Override
@@ -368,7 +368,7 @@ public final class Hedges {
         }
     }
 
-    /** On a superclass, by another annotation. */
+    /** Gets the policy from a custom annotation on its superclass. */
     public static final class OfOwnOnSuperclass extends OfOwnOnClass {
         @Override
         public String call(Callable<String> body) throws Exception {

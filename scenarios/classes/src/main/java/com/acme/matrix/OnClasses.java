@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 public final class OnClasses {
     private OnClasses() {}
 
-    /** On the class that is called. */
+    /** Has the policies on the class itself. */
     @Fallback(value = Instead.class, applyOn = Trouble.Hopeless.class)
     @Retry(maxRetries = 1, jitter = 0, retryOn = Trouble.Passing.class)
     @CircuitBreaker(requestVolumeThreshold = 2, failOn = Trouble.Lasting.class)
@@ -42,7 +42,7 @@ public final class OnClasses {
     @Bulkhead(value = 2, waitingTaskQueue = 1)
     public abstract static class Base implements Cell {}
 
-    /** On a superclass. */
+    /** Inherits the policies from its superclass. */
     public static class Inherited extends Base {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -55,7 +55,7 @@ public final class OnClasses {
         }
     }
 
-    /** On the superclass of an anonymous class. */
+    /** Returns an instance of an anonymous class that inherits the policies from its superclass. */
     public static Cell anonymous() {
         return new Base() {
             @Override
@@ -70,7 +70,10 @@ public final class OnClasses {
         };
     }
 
-    /** On a superclass, and on the class that it extends, both of whose methods run: one guarded call. */
+    /**
+     * Inherits the policies through two levels, and calls the superclass methods from its overrides. An override and
+     * its {@code super} call count as one guarded call.
+     */
     public static final class Deep extends Inherited {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -92,7 +95,7 @@ public final class OnClasses {
     @Bulkhead(value = 2, waitingTaskQueue = 1)
     public interface Api {}
 
-    /** On an interface. */
+    /** Inherits the policies from an annotated interface. */
     public static final class OfApi implements Api, Cell {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -108,7 +111,7 @@ public final class OnClasses {
     /** Inherits the policies, and declares none. */
     public interface NearerApi extends Api {}
 
-    /** On an interface, of a record. */
+    /** A record that inherits the policies from an interface. */
     public record OfRecord(String name) implements NearerApi, Cell {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -121,7 +124,7 @@ public final class OnClasses {
         }
     }
 
-    /** On a record. */
+    /** A record that is annotated with the policies. */
     @Fallback(value = Instead.class, applyOn = Trouble.Hopeless.class)
     @Retry(maxRetries = 1, jitter = 0, retryOn = Trouble.Passing.class)
     @CircuitBreaker(requestVolumeThreshold = 2, failOn = Trouble.Lasting.class)
@@ -140,7 +143,7 @@ public final class OnClasses {
         }
     }
 
-    /** On an enum, for the body of its constant. */
+    /** An enum whose policies apply to the body of its constant. */
     @Fallback(value = Instead.class, applyOn = Trouble.Hopeless.class)
     @Retry(maxRetries = 1, jitter = 0, retryOn = Trouble.Passing.class)
     @CircuitBreaker(requestVolumeThreshold = 2, failOn = Trouble.Lasting.class)
@@ -162,7 +165,7 @@ public final class OnClasses {
         }
     }
 
-    /** On an interface, for its own default methods. */
+    /** An interface whose policies apply to its own default methods. */
     @Fallback(value = Instead.class, applyOn = Trouble.Hopeless.class)
     @Retry(maxRetries = 1, jitter = 0, retryOn = Trouble.Passing.class)
     @CircuitBreaker(requestVolumeThreshold = 2, failOn = Trouble.Lasting.class)
@@ -181,6 +184,6 @@ public final class OnClasses {
         }
     }
 
-    /** Implements nothing. */
+    /** Inherits the default methods and overrides none of them. */
     public static final class OfWithBodies implements WithBodies {}
 }

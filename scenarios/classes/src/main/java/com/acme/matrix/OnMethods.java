@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 public final class OnMethods {
     private OnMethods() {}
 
-    /** On the methods that are called. */
+    /** Has the policies on the methods that the test calls. */
     public static class Own implements Cell {
         @Fallback(value = Instead.class, applyOn = Trouble.Hopeless.class)
         @Retry(maxRetries = 1, jitter = 0, retryOn = Trouble.Passing.class)
@@ -105,7 +105,7 @@ public final class OnMethods {
         }
     }
 
-    /** On generic methods. */
+    /** Has the policies on generic methods. */
     public static final class Generic implements Cell {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -138,7 +138,10 @@ public final class OnMethods {
         }
     }
 
-    /** On a method and on the one that it calls by {@code super}: one guarded call. */
+    /**
+     * Has the policies both on an overriding method and on the superclass method that it calls. The two count as one
+     * guarded call.
+     */
     public static final class Twice extends Own {
         @Fallback(value = Instead.class, applyOn = Trouble.Hopeless.class)
         @Retry(maxRetries = 1, jitter = 0, retryOn = Trouble.Passing.class)
@@ -184,7 +187,7 @@ public final class OnMethods {
         public abstract CompletionStage<String> later(Callable<CompletionStage<String>> body) throws Exception;
     }
 
-    /** On abstract methods of a superclass. */
+    /** Inherits the policies from abstract methods of its superclass. */
     public static final class OfBodiless extends Bodiless {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -216,7 +219,7 @@ public final class OnMethods {
         CompletionStage<String> later(Callable<CompletionStage<String>> body) throws Exception;
     }
 
-    /** On methods of an interface. */
+    /** Inherits the policies from interface methods. */
     public static final class OfContract implements Contract, Cell {
         @Override
         public String call(Callable<String> body) throws Exception {
@@ -248,7 +251,7 @@ public final class OnMethods {
         CompletionStage<String> later(L body) throws Exception;
     }
 
-    /** On methods of a generic interface, which bridges implement. */
+    /** Inherits the policies from the methods of a generic interface, which it implements through bridge methods. */
     public static final class OfGenericContract
             implements GenericContract<Callable<String>, Callable<CompletionStage<String>>>, Cell {
         @Override

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 /** Methods that call one another, under one annotation. */
 @Retry(maxRetries = 3, jitter = 0)
 public class Orders {
-    /** Calls one that calls one. */
+    /** Calls a guarded method that in turn calls another guarded method. */
     public String place(Callable<String> body) throws Exception {
         return check(body);
     }
@@ -20,7 +20,7 @@ public class Orders {
         return body.call();
     }
 
-    /** Fails with an exception of its own. */
+    /** Wraps the failure of a nested guarded call in a new exception. */
     public String wrap(Callable<String> body) {
         try {
             return load(body);
@@ -34,7 +34,7 @@ public class Orders {
         return levels == 0 ? body.call() : down(levels - 1, body);
     }
 
-    /** Makes something of a failure, and then fails by itself. */
+    /** Catches the failure of a nested guarded call, and then runs a second body that can fail too. */
     public String tryFirst(Callable<String> first, Callable<String> then) throws Exception {
         try {
             return load(first);
@@ -43,7 +43,7 @@ public class Orders {
         }
     }
 
-    /** For a stage that another gives. */
+    /** Returns a stage that depends on the stage of another guarded method. */
     public CompletionStage<String> placeLater(Callable<CompletionStage<String>> body) throws Exception {
         return loadLater(body).thenApply(each -> "placed " + each);
     }

@@ -1,6 +1,6 @@
 /**
- * Each policy in each place that Java has for its annotation. Start reading at {@link com.acme.matrix.Cell}. In a package that is not
- * Reknit's, so that a class without an annotation of its own does not mention Reknit.
+ * Each policy in each position where Java allows its annotation. Start reading at {@link com.acme.matrix.Cell}. The
+ * package name is outside Reknit's, so that the class file of an unannotated class does not mention Reknit.
  */
 @NullMarked
 package com.acme.matrix;

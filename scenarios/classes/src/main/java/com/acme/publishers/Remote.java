@@ -9,7 +9,7 @@ import dev.reknit.Timeout;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
-/** Policies together. */
+/** A custom annotation that combines several policies. */
 @Fallback(Cached.class)
 @Retry(maxRetries = 2, delay = 100, jitter = 0)
 @CircuitBreaker

@@ -8,7 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 abstract class Sale {
     static final List<String> CALLS = new CopyOnWriteArrayList<>();
 
-    /** Can be recorded only if it is woven. */
+    /** A step result that can be recorded only if its class is woven. */
     static final class Receipt {
         int number;
     }

@@ -1,7 +1,7 @@
 /**
- * Plain annotated classes, woven in every way there is and put to the same tests. Start reading at
- * {@link dev.reknit.scenarios.Script}, which all of them fail by; each package below is about one
- * side of classes.
+ * Plain annotated classes that are woven in every supported way and then run through the same tests. Start reading at
+ * {@link dev.reknit.scenarios.Script}, which controls when their methods fail. Each subpackage covers one aspect of
+ * classes.
  */
 @NullMarked
 package dev.reknit.scenarios;

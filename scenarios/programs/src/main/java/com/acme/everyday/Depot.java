@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Has each parcel twice: by its id, and in the order of arrival. */
+/** A depot that indexes each parcel twice: by its id, and in the order of arrival. */
 @Checkpointed
 class Depot {
     @Key
@@ -94,7 +94,7 @@ class Depot {
         return Objects.requireNonNull(parcels.get(id)).printed();
     }
 
-    /** Leaves out the order of the shelf, which depends on the threads. */
+    /** Returns the state as a string, omitting the order of the shelf, which depends on thread scheduling. */
     @Checkpointed
     String describe() {
         return new TreeMap<>(parcels) + " " + shelf.size() + " " + shelf.containsAll(parcels.values());

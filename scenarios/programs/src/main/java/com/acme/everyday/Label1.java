@@ -1,6 +1,9 @@
 package com.acme.everyday;
 
-/** Each release has a label of its own, and lacks the classes and fields of the others. */
+/**
+ * The label class of one release. Each release has its own label class, and lacks the classes and fields of the other
+ * releases.
+ */
 final class Label1 {
     private int number;
 

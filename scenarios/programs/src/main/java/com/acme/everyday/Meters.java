@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/** Counters that other threads than the caller's change. */
+/** Counters that are changed by threads other than the caller's. */
 @Checkpointed(every = 5)
 public class Meters {
     @Ephemeral
@@ -51,7 +51,7 @@ public class Meters {
         texts.forEach(each -> sum.addAndGet(each.length()));
     }
 
-    /** Commutes with itself: several threads may call it at the same time. */
+    /** Adds an amount. Calls of this method commute, so several threads may call it concurrently. */
     @Journaled
     void meet(int amount) {
         total += amount;

@@ -60,7 +60,7 @@ public class Office {
         }
     }
 
-    /** Tests replace the constant to get another method body. */
+    /** Issues a receipt. Tests replace the string constant to simulate a changed method body. */
     @Journaled
     void issue(String item) {
         receipts.add("first release".concat(" " + prices.of(item) + " " + RANDOM.nextLong() + " " + System.nanoTime()));
@@ -106,7 +106,7 @@ public class Office {
         names.add(name);
     }
 
-    /** Rolls back journaled calls that have committed, if it fails. */
+    /** Makes several journaled calls. If this method then fails, those already committed calls are rolled back. */
     @Checkpointed
     void reorganize(int clerk, String name, boolean fails) {
         issued++;

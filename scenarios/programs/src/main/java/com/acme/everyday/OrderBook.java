@@ -49,8 +49,8 @@ public class OrderBook {
     }
 
     /**
-     * Replaying this call needs the service: unlike {@link #place}, it changes no atomic variable, so the log has no
-     * values for it.
+     * Records a price quote. Replaying this call needs the price service: unlike {@link #place}, the call changes no
+     * atomic variable, so the log holds no recorded values for it.
      */
     @Journaled
     void quote(String item) {

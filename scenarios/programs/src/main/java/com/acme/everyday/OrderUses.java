@@ -64,7 +64,7 @@ final class OrderUses<T extends OrderBook> extends Uses<T> {
         });
     }
 
-    /** Adds operations that run within calls on another order book, and leave that one unchanged. */
+    /** Adds operations that run inside calls on another order book, without changing that other book. */
     void within(String name, Supplier<OrderBook> other) {
         other(name + ".run(() -> held.resize(%b));", (book, a, b) -> {
             Order order = held;

@@ -73,7 +73,7 @@ final class Parcel {
         return label1 == null ? 0 : label1.number();
     }
 
-    /** Replaces the parts that a shallow copy shares with its original by copies. */
+    /** Replaces the parts that a shallow copy shares with its original, so that this parcel has its own copies. */
     void detach() {
         scans = new ArrayList<>(scans);
         tags = new TreeSet<>(tags);

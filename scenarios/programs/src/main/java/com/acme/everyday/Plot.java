@@ -5,7 +5,7 @@ import dev.reknit.Journaled;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Many rows, each with an array that others write to. */
+/** Many rows, each with an array that code outside this class writes to. */
 @Checkpointed
 public class Plot {
     /** A row. */

@@ -1,5 +1,6 @@
 /**
- * Ordinary classes as people write them, and what programs do with them. Start reading at {@link com.acme.everyday.Everyday}.
+ * Typical application classes, and the operations that test programs perform on them. Start reading at
+ * {@link com.acme.everyday.Everyday}.
  */
 @NullMarked
 package com.acme.everyday;

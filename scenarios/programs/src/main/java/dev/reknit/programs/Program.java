@@ -53,13 +53,16 @@ public interface Program {
      * @param isJournaled whether it is durable when it returns
      */
     record Use(String text, boolean isJournaled) {
-        /** Ends the text of a use that only effect logging can recover. */
+        /** The suffix that marks the text of an operation that only effect logging can recover. */
         public static final String UNREPLAYABLE = " // cannot be replayed";
 
-        /** Ends the text of a use that a crash can leave half done. */
+        /** The suffix that marks the text of an operation that a crash can leave partly applied. */
         public static final String SEVERAL_COMMITS = " // commits several times";
 
-        /** Returns whether it makes several changes outside of any call, so that a checkpoint may fall between them. */
+        /**
+         * Returns whether the operation makes several changes outside any call, so that a checkpoint may fall between
+         * them.
+         */
         public boolean isInParts() {
             return text.startsWith("for (");
         }

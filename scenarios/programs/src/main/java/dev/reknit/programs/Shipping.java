@@ -22,7 +22,7 @@ public interface Shipping {
         MOVE_AND_SCAN,
         HAND_OVER,
         RETURN,
-        /** Lets the other depot take all parcels, and removes this one. */
+        /** Moves all parcels to the other depot, and then removes the first depot. */
         CLOSE,
         /** Like {@link #CLOSE}, but the parcels are taken from the already removed object. */
         SALVAGE,
@@ -37,7 +37,7 @@ public interface Shipping {
      * Makes a call.
      *
      * @param value an argument, or the id of a new parcel
-     * @param fails whether the call throws after its changes; it has no effect then
+     * @param fails whether the call throws after making its changes, in which case it has no effect
      */
     void call(Call call, String depot, String other, int parcel, int value, boolean fails);
 

@@ -31,7 +31,9 @@ public final class Console {
     /** The line that ends each result. */
     public static final String END = "--";
 
-    /** Has no port, since fixtures record it. The driver finds the server in a service file. */
+    /**
+     * The database URL. It has no port, because fixtures record the URL; the driver finds the server in a service file.
+     */
     public static final String DATABASE = "jdbc:postgresql://?service=fixture";
 
     private final Map<String, Object> objects = new HashMap<>();

@@ -85,7 +85,7 @@ final class Account {
         outcomes.getOrDefault(outcome, calls).increment();
     }
 
-    /** The caller's thread was left with its interrupt flag set. */
+    /** Counts a call that left the caller's thread with its interrupt flag set. */
     void interrupted() {
         interrupts.increment();
     }

@@ -45,7 +45,10 @@ public final class Body {
             return this == FAILS || this == FAILS_SOON;
         }
 
-        /** How long it takes: long ones end of themselves, too, since nothing may be in force that ends them. */
+        /**
+         * Returns the duration of the attempt. Even long attempts are finite, because there may be no active policy
+         * that ends them.
+         */
         long nanos() {
             return switch (this) {
                 case AT_ONCE, FAILS -> 0;
@@ -66,7 +69,7 @@ public final class Body {
         throw new IllegalStateException("the shares are less than ten thousand");
     }
 
-    /** One of a few hundred. */
+    /** Returns one of 300 keys, derived from the seed. */
     int key() {
         return Math.floorMod(Soak.mixed(seed.get()), 300);
     }
@@ -135,7 +138,7 @@ public final class Body {
         }
     }
 
-    /** How many attempts are still to complete. */
+    /** Returns the number of asynchronous attempts that have not completed yet. */
     static int pending() {
         return TIMER.getQueue().size();
     }

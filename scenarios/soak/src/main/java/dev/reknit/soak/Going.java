@@ -31,7 +31,10 @@ final class Going {
         }
     }
 
-    /** Runs a task while no call is in progress. Returns the number of stages that failed to complete before it. */
+    /**
+     * Runs a task while no call is in progress. Returns the number of stages that failed to complete before the task
+     * ran.
+     */
     int without(Runnable something) throws InterruptedException {
         calls.writeLock().lock();
         try {

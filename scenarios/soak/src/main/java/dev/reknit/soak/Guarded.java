@@ -15,7 +15,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 
-/** A method for each policy alone, and some with all of them; where it matters, also one that returns a stage. */
+/**
+ * Has one method for each policy, and some methods that combine all policies. Where it matters, a policy also has a
+ * method that returns a stage.
+ */
 public class Guarded {
     @Retry(maxRetries = 2, jitter = 0)
     public int retried(Body body) throws Exception {

@@ -89,7 +89,7 @@ final class Leftovers {
             frames.setAccessible(true);
             int used = 0;
             for (AtomicLong each : (AtomicLong[]) frames.invoke(table)) {
-                // The lowest two bits hold its state; 0 means idle.
+                // The lowest two bits hold the state; 0 means idle.
                 used += (each.get() & 3) == 0 ? 0 : 1;
             }
             return used;

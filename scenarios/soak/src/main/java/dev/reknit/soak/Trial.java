@@ -43,7 +43,7 @@ enum Trial {
         this(method, (Way) way);
     }
 
-    /** How a method gives its result. */
+    /** How a method delivers its result: by blocking, as a stage, or as a future. */
     private sealed interface Way permits Blocking, Later, Futures {}
 
     @FunctionalInterface
@@ -73,8 +73,8 @@ enum Trial {
     /**
      * Makes one call.
      *
-     * @param cancels whether a stage is cancelled at once, if its method is one that may be
-     * @param going takes and gives one permit for each stage that has not completed
+     * @param cancels whether to cancel the returned stage at once, if the method allows cancellation
+     * @param going tracks incomplete stages, each of which holds one permit
      */
     void call(Guarded guarded, long seed, boolean cancels, Going going) {
         Body body = new Body(account, seed);

@@ -1,6 +1,6 @@
 /**
- * All policies at full speed from several threads, with random faults, while their configuration changes; and whether everything
- * adds up afterwards. Start reading at {@link dev.reknit.soak.Soak}.
+ * A soak test that runs all policies at full speed from several threads, with random faults and a changing
+ * configuration, and then checks that all counts agree. Start reading at {@link dev.reknit.soak.Soak}.
  */
 @NullMarked
 package dev.reknit.soak;

@@ -12,8 +12,8 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Orders. The attempts are made here and not in {@link Orders}: there they would share the
- * transaction, which Spring's proxy begins before it calls the bean.
+ * The endpoints for orders. Retries are declared here and not in {@link Orders}, where all attempts would share the
+ * transaction that Spring's proxy begins before it calls the bean.
  */
 @RestController
 class OrderController {

@@ -7,7 +7,7 @@ import org.springframework.jdbc.support.GeneratedKeyHolder;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Orders in the database, each call in a transaction that the proxy of this bean makes. */
+/** Stores orders in the database. Each call runs in a transaction that the proxy of this bean starts. */
 @Service
 class Orders {
     private final JdbcClient database;
@@ -18,7 +18,7 @@ class Orders {
         this.trouble = trouble;
     }
 
-    /** The number of the new order. */
+    /** Places an order, and returns its number. */
     @Transactional
     public long place(String sku) {
         var keys = new GeneratedKeyHolder();

@@ -6,7 +6,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Prices, and offers whose attempts are to be configured. */
+/** The endpoints for prices, and for offers, whose retries are set by configuration. */
 @RestController
 class PriceController {
     private final Prices prices;

@@ -4,7 +4,7 @@ import dev.reknit.Retry;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** A bean with a proxy, guarded behind it. */
+/** A proxied bean, whose policies run inside the proxy. */
 @Service
 class Prices {
     private final Trouble trouble;
@@ -20,7 +20,7 @@ class Prices {
         return sku.length();
     }
 
-    /** Calls itself, where no proxy is. */
+    /** Calls a guarded method on {@code this}, which bypasses the proxy. */
     @Transactional(readOnly = true)
     public int price(String sku) {
         return sku.length() * rate();

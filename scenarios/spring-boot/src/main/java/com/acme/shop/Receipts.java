@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.stereotype.Service;
 
-/** Receipts, written by threads of Spring. */
+/** Writes receipts on Spring's asynchronous threads. */
 @Service
 class Receipts {
     private final Orders orders;

@@ -28,7 +28,7 @@ class Refusals {
     @ExceptionHandler
     @ResponseStatus(HttpStatus.CONFLICT)
     @Nullable
-    String locked(UncategorizedSQLException failure) { // Spring has no name for what NOWAIT throws
+    String locked(UncategorizedSQLException failure) { // Spring has no specific exception class for a NOWAIT failure
         return Objects.requireNonNull(failure.getSQLException()).getSQLState();
     }
 

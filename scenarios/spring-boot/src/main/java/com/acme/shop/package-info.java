@@ -1,7 +1,7 @@
 /**
- * A Spring Boot application as anybody would write it, with Reknit's annotations on a controller, on
- * beans, on a private method and on nothing of its JDBC driver. {@link com.acme.shop.Trouble} makes
- * things fail as its tests want it. Start reading at {@link com.acme.shop.OrderController}.
+ * A typical Spring Boot application, with Reknit's annotations on a controller, on beans and on a private method. Its
+ * JDBC driver has no annotations. {@link com.acme.shop.Trouble} injects the failures that the tests request. Start
+ * reading at {@link com.acme.shop.OrderController}.
  */
 @NullMarked
 package com.acme.shop;

@@ -13,7 +13,7 @@ final class Content {
     /** The changes that are not yet fsynced. */
     private final List<Change> pending = new ArrayList<>();
 
-    /** The changes that a failed fsync did not write, and that no later one will. */
+    /** The changes that a failed fsync did not write, and that no later fsync will write. */
     private final List<Change> dropped = new ArrayList<>();
 
     /** A write of bytes at an offset, or a truncation to that offset. */

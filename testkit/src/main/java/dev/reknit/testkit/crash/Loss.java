@@ -3,9 +3,16 @@ package dev.reknit.testkit.crash;
 import java.util.Random;
 
 /**
- * Decides which changes without an fsync survive a crash. The seed selects one of six patterns: none; all; all, still
- * in the page cache because only the process died; each sector and directory entry at random; the earlier changes, with
- * the last one torn; or the later changes.
+ * Decides which changes that were not fsynced survive a crash. The seed selects one of six patterns:
+ *
+ * <ul>
+ *   <li>No change survives.
+ *   <li>All changes survive.
+ *   <li>Only the process died, so all changes are still in the page cache.
+ *   <li>Each sector and directory entry survives at random.
+ *   <li>The earlier changes survive, and the last of them is torn.
+ *   <li>The later changes survive.
+ * </ul>
  */
 final class Loss {
     private enum Way {
@@ -25,7 +32,7 @@ final class Loss {
     private final Random random;
     private final long cut;
 
-    /** A loss among changes that were made at times from {@code first} to {@code last}. */
+    /** Creates a loss pattern for changes that were made at times from {@code first} to {@code last}. */
     Loss(long seed, long first, long last) {
         way = Way.values()[(int) Math.floorMod(seed, (long) WAYS)];
         random = new Random(seed * ODD + last);

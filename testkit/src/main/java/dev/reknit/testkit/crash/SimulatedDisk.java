@@ -76,9 +76,9 @@ public final class SimulatedDisk {
     }
 
     /**
-     * Opens the folder, as a process that starts. Operations are counted from 0 again.
+     * Opens the folder, as a starting process would. Operations are counted from 0 again.
      *
-     * @throws StoreLockedException if it is open, and neither was closed nor has crashed
+     * @throws StoreLockedException if the folder is already open and has neither been closed nor crashed
      */
     public synchronized Folder open() {
         if (holder != null) {
@@ -91,8 +91,8 @@ public final class SimulatedDisk {
     }
 
     /**
-     * Schedules a crash at the n-th operation since {@link #open}, counted from 1, or at the next one if that has
-     * passed; 0 for never.
+     * Schedules a crash at the n-th operation since {@link #open}, counted from 1; 0 means never. If that operation has
+     * already passed, the next operation crashes.
      */
     public synchronized void crashAt(int operation) {
         crashAt = operation;
@@ -192,7 +192,7 @@ public final class SimulatedDisk {
         }
     }
 
-    /** Whether the operation that has begun is to fail. */
+    /** Returns whether the current operation is scheduled to fail. */
     boolean isFaulty() {
         if (operations == faultAt) {
             struck = true;

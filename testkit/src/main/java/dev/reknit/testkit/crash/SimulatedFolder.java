@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One process's view of a {@link SimulatedDisk}. An operation is applied before a crash scheduled in it is thrown,
- * since a crash may leave any part of it. The disk then decides what survives, as for all other changes without an
- * fsync.
+ * One process's view of a {@link SimulatedDisk}. If a crash is scheduled for an operation, the operation is applied
+ * first and the crash is thrown afterwards, because a real crash may leave any part of the operation on disk. The disk
+ * then decides what survives, as for all other changes that were not fsynced.
  */
 final class SimulatedFolder implements Folder {
     private final SimulatedDisk disk;
@@ -105,7 +105,7 @@ final class SimulatedFolder implements Folder {
         }
     }
 
-    /** From now on, nothing that the process does reaches the disk. */
+    /** Ends the simulated process, so that none of its later operations reach the disk. */
     void end() {
         ended = true;
     }

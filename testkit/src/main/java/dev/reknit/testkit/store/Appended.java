@@ -29,7 +29,7 @@ final class Appended {
         return position;
     }
 
-    /** Appends some records and waits for all. */
+    /** Appends the given number of records, and waits until all are durable. */
     void appendMany(Store store, int count) {
         for (int i = 0; i < count; i++) {
             append(store, i % 100, Durability.ASYNC);
@@ -50,7 +50,7 @@ final class Appended {
         return entries.stream().filter(each -> each.position >= position).toList();
     }
 
-    /** Checks that all are there, and nothing else. */
+    /** Asserts that the store contains exactly the appended records. */
     void assertAllIn(Store store) {
         assertEquals(entries, read(store, store.first()));
     }

@@ -32,7 +32,10 @@ public abstract class StoreContract {
     /** For subclasses. */
     protected StoreContract() {}
 
-    /** Opens the store of this test: an empty one at first, the same one later. Two are never open at a time. */
+    /**
+     * Opens the store of this test. The first call must return an empty store, and later calls must reopen that same
+     * store. At most one instance is open at a time.
+     */
     protected abstract Store open();
 
     /** Abandons a store as if its process had been killed. The default implementation closes it cleanly. */
@@ -59,7 +62,7 @@ public abstract class StoreContract {
         store().close();
     }
 
-    /** The store of this test, as it is open now. */
+    /** Returns the currently open store of this test. */
     protected final Store store() {
         return Objects.requireNonNull(store, "the store is opened before each test");
     }

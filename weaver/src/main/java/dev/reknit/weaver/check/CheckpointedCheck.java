@@ -14,7 +14,7 @@ import net.bytebuddy.jar.asm.Type;
 
 /** The rules of {@link dev.reknit.Checkpointed}. */
 final class CheckpointedCheck implements Check {
-    /** The attributes that are about objects, and not about calls. */
+    /** The attributes that configure durable objects rather than individual calls. */
     private static final List<String> OF_OBJECTS =
             List.of("name", "store", "every", "interval", "intervalUnit", "keep", "recover", "journal", "onDivergence");
 
@@ -80,7 +80,10 @@ final class CheckpointedCheck implements Check {
         checkState(subject, problems, walk);
     }
 
-    /** Rejects settings of objects that a method's annotation or a rule adds to those of the class. */
+    /**
+     * Rejects object-level attributes that a method's annotation or a rule sets in addition to the attributes of the
+     * class.
+     */
     private static void checkOnlyAboutCalls(Subject subject, Map<String, Object> ofClass, Problems problems) {
         for (String each : OF_OBJECTS) {
             if (subject.annotation().isWritten(each)
@@ -96,8 +99,8 @@ final class CheckpointedCheck implements Check {
     }
 
     /**
-     * Warns of an unjournaled method that writes state in a class with journaled methods: its changes have no record of
-     * their own.
+     * Warns if a class has journaled methods and an unjournaled method writes its state, because those changes get no
+     * journal record of their own.
      */
     private static void checkJournal(Subject subject, MethodModel method, Problems problems) {
         if (method.annotation(JournaledCheck.ANNOTATION).isPresent()

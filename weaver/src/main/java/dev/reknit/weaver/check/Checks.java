@@ -52,7 +52,7 @@ public final class Checks {
 
     private Checks() {}
 
-    /** The annotations that have rules. */
+    /** Returns the annotations that have a check. */
     static Set<Class<? extends Annotation>> annotations() {
         return BY_ANNOTATION.keySet();
     }

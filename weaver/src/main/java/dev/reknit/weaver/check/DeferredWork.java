@@ -34,7 +34,10 @@ public final class DeferredWork {
             "return a CompletionStage, or add a service for the type (" + SERVICE + ")",
             LaterWork.TASKS);
 
-    /** Matched exactly, because their subtypes are often plain data that happens to implement the interface. */
+    /**
+     * Task types. They are matched exactly, because their subtypes are often plain data that happens to implement the
+     * interface.
+     */
     private static final List<String> TASKS = List.of(
             "java/util/concurrent/Callable",
             "java/util/function/Supplier",
@@ -57,7 +60,7 @@ public final class DeferredWork {
                 && (hasService(result.getInternalName(), index) || isFutureInterface(result.getInternalName(), index));
     }
 
-    /** Warns where only the call is guarded. */
+    /** Warns if a policy guards only the call, and not the deferred work of its result. */
     public static void warn(Subject at, Problems problems) {
         MethodModel method = at.guarded();
         Type result = method.result();
@@ -74,7 +77,10 @@ public final class DeferredWork {
         }
     }
 
-    /** Warns of the methods of a pool's interface whose later failures cause no failover. */
+    /**
+     * Warns of methods in a pool's interface that return deferred work, because a failure of that work causes no
+     * failover.
+     */
     static void warnOfPool(Subject at, Problems problems, Type declared) {
         ClassModel type = declared.getSort() == Type.OBJECT
                 ? at.index().find(declared.getInternalName()).orElse(null)
@@ -140,7 +146,10 @@ public final class DeferredWork {
         return false;
     }
 
-    /** A shortcut for the most common results, the JDK's strings, numbers and collections, which are never deferred. */
+    /**
+     * Returns whether a type is one of the most common results, the JDK's strings, numbers and collections. This is a
+     * shortcut, since they are never deferred.
+     */
     private static boolean holdsWhatItHas(String name) {
         return RawClassFile.isPlatform(name) && name.indexOf('/', "java/util/".length()) < 0;
     }

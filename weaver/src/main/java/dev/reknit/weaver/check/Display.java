@@ -12,7 +12,7 @@ import net.bytebuddy.jar.asm.Type;
 final class Display {
     private Display() {}
 
-    /** An attribute's value as a programmer writes it, but with the names of classes in full. */
+    /** Formats an attribute's value as in source code, but with fully qualified class names. */
     static String value(Object value) {
         if (value instanceof String text) {
             return '"' + text + '"';
@@ -38,7 +38,7 @@ final class Display {
                         .collect(Collectors.joining(", ", " " + name + "(", ")"));
     }
 
-    /** The declarations of methods that were found. */
+    /** Formats the declarations of the given methods. */
     static String signatures(Collection<MethodModel> methods) {
         return methods.stream()
                 .map(each -> signature(each.isStatic(), each.result(), each.name(), each.parameters()))
@@ -51,7 +51,7 @@ final class Display {
         return name.substring(name.lastIndexOf('.') + 1);
     }
 
-    /** A class's name with dots. */
+    /** Converts an internal class name to a name with dots. */
     static String dotted(String internalName) {
         return internalName.replace('/', '.');
     }

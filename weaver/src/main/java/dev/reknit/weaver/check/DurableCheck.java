@@ -51,8 +51,8 @@ final class DurableCheck {
     }
 
     /**
-     * State is recovered at the end of the innermost constructor, so a delegating constructor's writes would overwrite
-     * it.
+     * Checks for constructors that write state after delegating to another constructor. The state is recovered at the
+     * end of the innermost constructor, so such writes would overwrite the recovered state.
      */
     private void checkConstructors() {
         for (MethodModel each : at.type().methods()) {

@@ -39,8 +39,8 @@ final class FailureLists {
     }
 
     /**
-     * Whether a policy can ever act on a failure of a class or of a subclass. False only where that
-     * is certain.
+     * Returns whether the policy can ever act on a failure of the given class or of a subclass. Returns false only if
+     * the policy certainly cannot.
      */
     boolean mayApplyTo(String failure) {
         Types types = at.types();
@@ -112,7 +112,10 @@ final class FailureLists {
         }
     }
 
-    /** Warns if the method has a timeout but neither list covers its exception, so that a hang is not a failure. */
+    /**
+     * Warns if the method has a timeout but neither list covers the timeout exception, so that a hang would not count
+     * as a failure.
+     */
     void checkTimeouts() {
         if (values().isWritten(on) && at.hasPolicy(TIMEOUT) && !covers(on) && !covers(except)) {
             problems.warning(

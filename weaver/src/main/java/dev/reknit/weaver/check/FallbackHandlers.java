@@ -41,7 +41,10 @@ final class FallbackHandlers {
                 : "has no constructor without parameters; add one, of any visibility";
     }
 
-    /** Whether the class is a Spring bean. Reknit's starter gets it from Spring, so it needs no default constructor. */
+    /**
+     * Returns whether the class is a Spring bean. Reknit's starter obtains such a handler from Spring, so the class
+     * needs no default constructor.
+     */
     private static boolean isBean(ClassModel type) {
         return type.annotations().stream().anyMatch(each -> each.descriptor().startsWith(STEREOTYPE));
     }

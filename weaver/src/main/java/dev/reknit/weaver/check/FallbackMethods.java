@@ -97,7 +97,10 @@ final class FallbackMethods {
                 && Arrays.equals(Arrays.copyOf(taken, wanted.length), wanted);
     }
 
-    /** The fallback of a suspend function may suspend or not, so continuations do not count. */
+    /**
+     * Returns the parameters to compare. The fallback of a suspend function need not be a suspend function itself, so
+     * the continuation parameter is omitted.
+     */
     private Type[] parameters(MethodModel method) {
         Type[] all = method.parameters();
         return at.guarded().isSuspend() && method.isSuspend() ? Arrays.copyOf(all, all.length - 1) : all;
@@ -129,7 +132,10 @@ final class FallbackMethods {
         }
     }
 
-    /** Warns of exception parameters that look like wrong imports. A fallback without one handles every failure. */
+    /**
+     * Warns of exception parameters that look like wrong imports. A fallback without an exception parameter handles
+     * every failure.
+     */
     private void warnOfNamesakes(List<MethodModel> fallbacks) {
 
         List<Type> taken = new ArrayList<>();

@@ -63,7 +63,7 @@ final class Hierarchy {
      */
     record Located(String owner, MethodModel method) {}
 
-    /** The internal names of all that were found, classes before interfaces. */
+    /** Returns the internal names of all types found in the hierarchy, classes before interfaces. */
     Stream<String> names() {
         return types.keySet().stream();
     }

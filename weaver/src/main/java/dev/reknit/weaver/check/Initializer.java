@@ -14,7 +14,7 @@ public record Initializer(List<Instruction> code) {
     /** An instruction; its operand is a number, a constant, a type name or a member. */
     record Instruction(int opcode, Object operand) {}
 
-    /** An upper bound for the slots of stack that it needs. */
+    /** Returns an upper bound for the stack slots that the code needs. */
     public int stack() {
         return 2 * code.size();
     }

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * The journal mode of a durable class.
  *
  * @param reason why the class logs calls; null if it logs effects
- * @param inferred whether the reason is found in code or in other classes, and not stated by an annotation
- * @param fallback whether it logs calls only because redo records cannot hold its state
- * @param hazards the problems that a class which logs effects would have if it logged calls
+ * @param inferred whether the reason was inferred from code or from other classes, rather than stated by an annotation
+ * @param fallback whether the class logs calls only because redo records cannot represent its state
+ * @param hazards for a class that logs effects, the problems it would have if it logged calls
  */
 public record JournalChoice(@Nullable String reason, boolean inferred, boolean fallback, List<Problem> hazards) {
     private static final String CHECKPOINTED = Type.getDescriptor(Checkpointed.class);
@@ -142,7 +142,7 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                         List.of());
     }
 
-    /** Describes what only replay would restore; null if there is nothing. */
+    /** Describes the state that only replay could restore, or returns null if there is none. */
     private static @Nullable String dependence(Subject durable, List<MethodModel> journaled, List<ClassModel> state) {
         Set<String> filled = TransientFills.of(durable, journaled);
         if (!filled.isEmpty()) {
@@ -154,7 +154,7 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
             boolean isConstructed = durable.types().is(durable.type().name(), each.name());
             boolean byForm = !isConstructed && SerialForms.isOfLibrary(each, durable.type(), durable.index());
             Set<String> fields = byForm ? Set.of() : UnsaveableState.fieldsOf(each, isConstructed, durable.index());
-            // A codec may save the field, or the class around it.
+            // A codec may be able to save the field, or the class that declares it.
             if (!fields.isEmpty()
                     && durable.index().services(StateCodec.class.getName()).isEmpty()) {
                 return "fields of " + each.binaryName() + " cannot be saved (" + String.join(", ", fields)
@@ -182,7 +182,10 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
         return classes;
     }
 
-    /** Whether the code of a class can write where no redo record would notice. */
+    /**
+     * Returns whether the code of a class can write state without a write barrier, so that redo records would miss the
+     * change.
+     */
     private static boolean lacksBarriers(ClassModel type) {
         return type.field(Marks.STATE).isPresent() && type.field(Marks.TOUCHES).isEmpty();
     }

@@ -54,7 +54,10 @@ final class JournaledCheck implements Check {
         checkAlone(subject, method, problems);
     }
 
-    /** Rejects {@code @Checkpointed} on the method: a journaled call is rolled back for every exception. */
+    /**
+     * Rejects {@code @Checkpointed} on a journaled method, because a journaled call is already rolled back for every
+     * exception.
+     */
     private static void checkRestoring(Subject subject, MethodModel method, Problems problems) {
         if (method.annotation(CHECKPOINTED).isPresent()) {
             problems.error(
@@ -105,7 +108,10 @@ final class JournaledCheck implements Check {
         }
     }
 
-    /** The bridge for a generic method may be in any class between the two. */
+    /**
+     * Returns whether the subject overrides a method of a superclass. The bridge for a generic method may be in any
+     * class between the subject's class and that superclass.
+     */
     private static boolean overrides(Subject subject, ClassModel owner, MethodModel above) {
         return !above.has(Opcodes.ACC_PRIVATE)
                 && subject.hierarchy().classes().stream()

@@ -23,7 +23,7 @@ public final class LibraryTransients {
             Opcodes.DCONST_0,
             Opcodes.PUTFIELD);
 
-    /** Types that no store can hold, and that hold no contents. */
+    /** Matches helper types, which cannot be saved and contain no application data. */
     private static final Pattern HELPERS = Pattern.compile(
             "Ljava/(text/\\w+|util/function/\\w+|lang/(Class|Runnable|Thread|reflect/\\w+)|security/MessageDigest);");
 

@@ -38,19 +38,22 @@ final class MemberAccesses extends MethodVisitor {
         final int opcode;
         final Use use;
 
-        /** The exceptions that handlers around it catch, without finally blocks. */
+        /** The exception types caught by the enclosing handlers, excluding finally blocks. */
         final List<String> caught = new ArrayList<>();
 
-        /** The {@code Access} or the number of the variable that gave its first operand, usually the receiver. */
+        /**
+         * The source of the instruction's first operand, which is usually the receiver: an {@code Access}, or the
+         * number of a local variable.
+         */
         @Nullable
         Object origin;
 
-        /** Whether no branch comes before it. */
+        /** Whether no branch precedes this instruction. */
         boolean unconditional;
 
         boolean resultUsed;
 
-        /** The following access of the same method. */
+        /** The next access in the same method. */
         @Nullable
         Access next;
 

@@ -60,8 +60,8 @@ public final class Namesakes {
     }
 
     /**
-     * Returns the method's policy whose exception this type resembles, if none of the types covers the real one;
-     * otherwise null.
+     * Returns the method's policy whose exception resembles {@code namesake}, provided that none of {@code types}
+     * covers the policy's real exception; otherwise returns null.
      */
     private static @Nullable String policyMissed(Subject at, List<Type> types, Type namesake) {
         String policy = policy(namesake);

@@ -52,7 +52,7 @@ final class NoData {
         return NAMES.contains(name) ? WHY : INTERFACES.get(name);
     }
 
-    /** Returns that reason for the JDK's subtypes of an interface, or null. */
+    /** Returns why the JDK's implementations of an interface are not data, or null if they may be data. */
     static @Nullable String whyOfSubtypes(String name) {
         return INTERFACES.get(name);
     }

@@ -10,7 +10,7 @@ final class OtherThreads {
 
     private OtherThreads() {}
 
-    /** Returns a description of each such call in the subject's method. */
+    /** Returns a description of each call in the subject's method that hands work to other threads. */
     static Set<String> calls(Subject subject) {
         Set<String> calls = new TreeSet<>();
         Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> {

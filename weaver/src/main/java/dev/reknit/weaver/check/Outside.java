@@ -17,7 +17,7 @@ final class Outside {
             "javax/sql/", "a database",
             "java/lang/Process", "other processes");
 
-    /** The classes of those packages that have no external effects. */
+    /** The classes that match a prefix in {@code PLACES} but have no external effects. */
     private static final Set<String> HARMLESS = Set.of(
             "java/net/URI",
             "java/net/URLEncoder",

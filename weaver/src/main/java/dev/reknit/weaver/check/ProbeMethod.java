@@ -23,7 +23,7 @@ final class ProbeMethod {
         return RESULTS.contains(type.getDescriptor());
     }
 
-    /** Checks the probes of a field's type, as far as that can be read. */
+    /** Checks the probes of a field's type, if the class file of that type can be read. */
     static void check(Subject at, Problems problems, FieldModel field) {
         Type type = Type.getType(field.descriptor());
         ClassModel found = type.getSort() == Type.OBJECT

@@ -12,7 +12,7 @@ public final class Problems {
     private final Set<Problem> all = new LinkedHashSet<>();
     private final boolean hints;
 
-    /** Creates a collection that wants every problem. */
+    /** Creates a collector that accepts every problem, including hints. */
     public Problems() {
         this(true);
     }
@@ -23,8 +23,8 @@ public final class Problems {
     }
 
     /**
-     * Returns whether anybody reads the hints: the warnings about call policies that only builds and the weave report
-     * show. If not, a check may skip the search for them, but never that for errors.
+     * Returns whether hints are wanted. Hints are the warnings about call policies that only builds and the weave
+     * report show. If they are not wanted, a check may skip searching for hints, but must still search for errors.
      */
     boolean wantsHints() {
         return hints;

@@ -47,7 +47,7 @@ public final class ReadOnceTypes {
             return named.display();
         }
         if (Lambdas.isTask(named.name())) {
-            return null; // supplies a new one each time
+            return null; // the type supplies a new instance each time
         }
         for (TypeUse each : named.arguments()) {
             String found = in(each, types);

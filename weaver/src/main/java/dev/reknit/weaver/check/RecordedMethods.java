@@ -18,9 +18,9 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the steps and undo methods of a class, and checks their overrides. An override of a step is a step, since each
- * replay would repeat it otherwise. An override of a workflow must declare itself, because its annotations determine
- * the stored name and key. Not thread-safe.
+ * Finds the steps and undo methods of a class, and checks their overrides. An override of a step is also a step, since
+ * each replay would otherwise run it again. An override of a workflow must be annotated itself, because its annotations
+ * determine the stored name and key. Not thread-safe.
  */
 public final class RecordedMethods {
     private static final AnnotationModel UNDO = new AnnotationModel(WorkflowMethods.STEP, Map.of());
@@ -30,7 +30,7 @@ public final class RecordedMethods {
     private final Declarations declarations;
     private final List<MethodModel> declared;
 
-    /** Nearest first. */
+    /** The recorded methods of the supertypes, nearest supertype first. */
     private final List<Inherited> inherited = new ArrayList<>();
 
     /** A workflow, step or undo method of a supertype. */
@@ -58,13 +58,16 @@ public final class RecordedMethods {
         }
     }
 
-    /** Returns the annotation that makes a method a step; null if it is none. That of an undo method is empty. */
+    /**
+     * Returns the annotation that makes a method a step, or null if the method is not a step. For an undo method,
+     * returns an annotation without values.
+     */
     public @Nullable AnnotationModel step(MethodModel method) {
         AnnotationModel step = declaredStep(method, declared);
         return step != null ? step : inheritedStep(method);
     }
 
-    /** Returns whether a method is a workflow but no step, so that its body is replayed. */
+    /** Returns whether a method is a workflow but not a step, so that its body is replayed. */
     public boolean isReplayed(MethodModel method) {
         return isWorkflow(method) && step(method) == null;
     }
@@ -75,7 +78,7 @@ public final class RecordedMethods {
         return isWorkflow(method) || (step != null && step != UNDO);
     }
 
-    /** Returns whether a step overrides one that has the named undo method. */
+    /** Returns whether a step overrides another step that has the named undo method. */
     boolean inheritsUndo(MethodModel method, String undo) {
         AnnotationModel step = inheritedStep(method);
         return step != null && undo.equals(step.values().get("undo"));
@@ -179,7 +182,10 @@ public final class RecordedMethods {
         return found;
     }
 
-    /** Bridges alone do not suffice: they may be in a superclass, and the code of other classes is not read. */
+    /**
+     * Returns whether a method overrides an inherited method. Inspecting bridge methods is not enough: they may be in a
+     * superclass, and the code of other classes is not read.
+     */
     private boolean overrides(ClassModel owner, MethodModel method, Inherited above) {
         if (!method.name().equals(above.method.name()) || !isVirtual(method)) {
             return false;

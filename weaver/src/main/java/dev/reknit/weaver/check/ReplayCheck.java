@@ -57,8 +57,8 @@ public final class ReplayCheck {
     }
 
     /**
-     * Warns that recovery repeats side effects, and may get different answers. For replicated objects, that is an
-     * error.
+     * Warns that recovery repeats a method's use of external resources, and may get different results. For replicated
+     * objects, such use is an error.
      */
     private static void warnOfOutside(Subject subject, Problems problems) {
         for (String each : Outside.places(subject)) {
@@ -102,7 +102,10 @@ public final class ReplayCheck {
         return found != null && subject.index().annotation(found, CHECKPOINTED).isPresent();
     }
 
-    /** Logs, meters, locks, and the clock, which is recorded. */
+    /**
+     * Returns whether a field is harmless in a replay: a logger, a meter, a lock, or the clock, whose readings are
+     * recorded.
+     */
     private static boolean isHarmless(FieldModel field) {
         String type = field.descriptor();
         return type.endsWith("Logger;")

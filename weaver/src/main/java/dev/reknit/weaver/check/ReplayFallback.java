@@ -15,7 +15,7 @@ public final class ReplayFallback {
     private static final Set<WeaveCode> HAZARDS =
             Set.of(WeaveCode.REPLAY_INPUT_UNRECORDED, WeaveCode.REPLAY_USES_OTHER_OBJECT);
 
-    /** Unsaved fields of these types hold data, which replay is there to rebuild. */
+    /** Matches the types of unsaved fields that hold data, which replay is meant to rebuild. */
     private static final Pattern DATA = Pattern.compile(
             "\\[*(.|Ljava/(lang/(?!Runnable|Thread|Process)|math/|time/|util/(?!function/|concurrent/\\w*(Executor|Callable|Blocking))).*)");
 

@@ -18,7 +18,7 @@ final class ReplicatedCheck implements Check {
     private static final String OUTBOX = "Ldev/reknit/runtime/durable/Outbox;";
     private static final Set<String> READERS = Set.of("toString", "hashCode", "equals");
 
-    /** Each machine may write its own log. */
+    /** Logger types, which are allowed because each machine may write its own log. */
     private static final List<String> LOGGERS =
             List.of("Lorg/slf4j/Logger;", "Ljava/util/logging/Logger;", "Ljava/lang/System$Logger;");
 

@@ -46,7 +46,7 @@ final class SaltedOrder {
         }
     }
 
-    /** Whether a call makes such a collection, with more than one element. */
+    /** Returns whether a call creates a {@code Set.of} or {@code Map.of} collection with more than one element. */
     private static boolean isSalted(String owner, String name, String descriptor) {
         int arguments = Type.getArgumentTypes(descriptor).length;
         boolean isSet = owner.equals("java/util/Set");
@@ -69,7 +69,7 @@ final class SaltedOrder {
         });
     }
 
-    /** Finds such collections that are iterated, or copied into a list. */
+    /** Finds collections with a randomized order that are iterated, or copied into a list. */
     private final class Iterations extends MethodVisitor {
         /** The name of the collection that may be the receiver of the next call, or null. */
         private @Nullable String followed;

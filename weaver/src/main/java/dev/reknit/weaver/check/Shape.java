@@ -21,7 +21,10 @@ final class Shape {
         return fits(subject, subject.annotation(), "", problems);
     }
 
-    /** Checks another annotation that the subject relies on; errors name its attributes after the prefix. */
+    /**
+     * Checks another annotation that the subject relies on. Error messages put {@code prefix} before the attribute
+     * names.
+     */
     static boolean fits(Subject subject, AnnotationValues annotation, String prefix, Problems problems) {
         boolean fits = true;
         for (Method each : annotation.type().getDeclaredMethods()) {

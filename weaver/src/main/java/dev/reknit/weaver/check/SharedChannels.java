@@ -18,7 +18,10 @@ final class SharedChannels {
 
     private SharedChannels() {}
 
-    /** The name of a field with such a channel that the method of a subject reads; empty if there is none. */
+    /**
+     * Returns the name of a field that holds an interruptible channel and that the subject's method reads; empty if
+     * there is none.
+     */
     static Optional<String> readBy(Subject subject) {
         if (subject.type().fields().stream().map(FieldModel::descriptor).noneMatch(SharedChannels::isInterruptible)) {
             return Optional.empty();

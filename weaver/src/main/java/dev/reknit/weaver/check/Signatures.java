@@ -34,10 +34,7 @@ final class Signatures {
      * @param supertypes its superclass and interfaces
      */
     record Declaration(List<String> variables, List<TypeUse.Named> supertypes) {
-        /**
-         * The type arguments of a use, by the names of the variables they are for; empty for a raw
-         * use.
-         */
+        /** Returns the type arguments of a type use, keyed by the name of their type variable; empty for a raw type. */
         Map<String, TypeUse> arguments(TypeUse.Named use) {
             if (use.arguments().size() != variables.size()) {
                 return Map.of();
@@ -55,7 +52,7 @@ final class Signatures {
             try {
                 return new Signatures(type.signature()).declaration();
             } catch (IndexOutOfBoundsException | IllegalArgumentException malformed) {
-                // As if there were none.
+                // Treat a malformed signature as missing.
             }
         }
         List<TypeUse.Named> supertypes = new ArrayList<>();
@@ -77,7 +74,10 @@ final class Signatures {
         return type(signature == null ? null : signature.substring(signature.indexOf(')') + 1), method.result());
     }
 
-    /** Returns the result type in the source. A suspend function has it in {@code Continuation<? super T>}. */
+    /**
+     * Returns the result type as declared in the source. For a suspend function, this is the {@code T} of its
+     * {@code Continuation<? super T>} parameter.
+     */
     static TypeUse sourceResult(MethodModel method) {
         if (!method.isSuspend()) {
             return result(method);

@@ -56,7 +56,8 @@ final class StandIn {
         if (!method.isAsynchronous()) {
             return types.returns(Signatures.sourceResult(method), given);
         }
-        // The caller gets Reknit's own stage, so any stage will do. For a Future, any stage or future will.
+        // The caller receives Reknit's own stage, so the substitute may return any stage type. If the method returns a
+        // Future, any stage or future type is accepted.
         return given instanceof TypeUse.Named result
                 && (gives(result, STAGE, types, method)
                         || (method.returnsFuture() && gives(result, FUTURE, types, method)));

@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** Which fields are an object's state. */
+/** Determines which fields belong to an object's state. */
 public final class State {
     private State() {}
 
-    /** The fields of an object's state that a method's code writes, of those that its class declares. */
+    /** Returns the state fields that a method writes, among the fields that its class declares. */
     static Set<String> written(ClassModel type, MethodModel method) {
         Set<String> written = new TreeSet<>();
         for (MethodModel.FieldWrite each : method.writes()) {

@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * @param declared the object's class, and the declared types of fields, type arguments and elements; an actual object
  *     may be of a subclass
- * @param inherited the superclasses of these
+ * @param inherited the superclasses of the declared types
  * @param enums the enums among the declared types
  */
 public record StateTypes(Set<String> declared, Set<String> inherited, Set<String> enums) {
@@ -34,7 +34,7 @@ public record StateTypes(Set<String> declared, Set<String> inherited, Set<String
         return new StateTypes(walk.declared(), walk.inherited(), walk.enums());
     }
 
-    /** Returns the types that the parameters and results of methods lead to. */
+    /** Returns the types that are reachable from the parameters and results of the given methods. */
     public static StateTypes ofCalls(List<MethodModel> methods, ClassIndex index) {
         StateWalk walk = StateWalk.captured(new Types(index));
         for (MethodModel each : methods) {

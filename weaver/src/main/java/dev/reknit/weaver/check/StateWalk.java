@@ -51,7 +51,7 @@ final class StateWalk {
     /**
      * State that cannot be captured or saved, described in a sentence.
      *
-     * @param certain whether that holds for every instance of the type, rather than for most
+     * @param certain whether the problem affects every instance of the type, rather than most instances
      */
     record Obstacle(String message, boolean certain) {
         /** Reports this obstacle: as an error if it is certain, otherwise as a warning. */
@@ -67,11 +67,12 @@ final class StateWalk {
     /**
      * A type that is still to be inspected.
      *
-     * @param type the type, or one of its supertypes
+     * @param type the declared type, or one of its supertypes
      * @param declared the type as declared
-     * @param remedy the remedy if it cannot be captured
-     * @param above whether it is a supertype
-     * @param hidden whether it is internal to a library, and may not be part of the state; it is then no obstacle
+     * @param remedy the fix to suggest if the type cannot be captured
+     * @param above whether {@code type} is a supertype of the declared type
+     * @param hidden whether the type is internal to a library, and so might not be part of the state; such a type is
+     *     never reported as an obstacle
      */
     private record Step(String path, TypeUse type, String declared, String remedy, boolean above, boolean hidden) {
         Step(String path, TypeUse type, String declared, String remedy) {
@@ -101,7 +102,7 @@ final class StateWalk {
         return new StateWalk(types, true, false);
     }
 
-    /** Returns the reasons why a workflow can record no value of a type. */
+    /** Returns the reasons why a workflow cannot record values of a type. */
     static List<Obstacle> recorded(Types types, String path, TypeUse value) {
         StateWalk walk = new StateWalk(types, true, true);
         walk.ahead.add(
@@ -115,7 +116,7 @@ final class StateWalk {
         this.recorded = recorded;
     }
 
-    /** Adds an object of a class to what is captured. */
+    /** Adds an instance of a class as a root of the search. */
     void object(ClassModel type) {
         application = Application.of(type.name());
         String name = simpleName(type);
@@ -134,24 +135,30 @@ final class StateWalk {
         for (int i = 0; i < parameters.size(); i++) {
             TypeUse type = parameters.get(i).bind(Map.of());
             if (saved && type instanceof TypeUse.Named named && Lambdas.isTask(named.name())) {
-                continue; // The check of @Journaled rejects it.
+                continue; // The check of @Journaled rejects this parameter.
             }
             String remedy = "; change parameter " + (i + 1) + orElse;
             ahead.add(new Step("argument " + (i + 1), type, type.display(), remedy));
         }
     }
 
-    /** The application's classes and interfaces that fields, elements and arguments are declared as; after the walk. */
+    /**
+     * Returns the application's classes and interfaces that are declared types of fields, elements and arguments. Valid
+     * only after the search has run.
+     */
     Set<String> declared() {
         return declared;
     }
 
-    /** Superclasses of these; after the walk. */
+    /** Returns the superclasses of the declared types. Valid only after the search has run. */
     Set<String> inherited() {
         return inherited;
     }
 
-    /** The application's enums that fields, elements and arguments are declared as; after the walk. */
+    /**
+     * Returns the application's enums that are declared types of fields, elements and arguments. Valid only after the
+     * search has run.
+     */
     Set<String> enums() {
         return enums;
     }
@@ -257,7 +264,7 @@ final class StateWalk {
         }
         ClassModel type = types.index().find(use.name()).orElse(null);
         if (type != null && !step.above() && isForeign(use.name())) {
-            // The fields of a library's container need not show its elements.
+            // The fields of a library's container class may not reveal the type of its elements.
             boolean isContainer = types.is(use.name(), "java/lang/Iterable") || types.is(use.name(), "java/util/Map");
             elements(step.hiddenIf(!isContainer), use);
         }
@@ -358,7 +365,7 @@ final class StateWalk {
                 .anyMatch(each -> extendsMore(each));
     }
 
-    /** Whether a class extends one of the platform that has a state of its own. */
+    /** Returns whether a class extends a platform class that has state of its own. */
     private static boolean extendsMore(ClassModel type) {
         String parent = type.superName();
         return parent != null && isPlatform(parent) && !CapturableTypes.holdsNothing(Display.dotted(parent));

@@ -11,12 +11,12 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One use of an annotation that takes effect.
+ * One effective use of an annotation.
  *
- * @param type the class in which it takes effect
- * @param method the method that it guards; null on a field or a class
- * @param field the field; null on a method or a class
- * @param annotation its values
+ * @param type the class in which the annotation takes effect
+ * @param method the method that the annotation guards; null for an annotation on a field or a class
+ * @param field the annotated field; null for an annotation on a method or a class
+ * @param annotation the values of the annotation
  * @param index finds other classes
  */
 public record Subject(
@@ -28,7 +28,7 @@ public record Subject(
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
     private static final String JOURNALED = "Ldev/reknit/Journaled;";
 
-    /** The member as messages show it. */
+    /** Returns the name of the member, formatted for messages. */
     public String member() {
         return method != null ? method.display() : field != null ? field.name() : "";
     }
@@ -40,8 +40,8 @@ public record Subject(
     }
 
     /**
-     * Returns the subject for the place where the annotation is declared. Problems with its values alone are reported
-     * there, once for all the methods that inherit it.
+     * Returns the subject for the place where the annotation is declared. Problems that concern only the annotation's
+     * values are reported there, once for all the methods that inherit the annotation.
      */
     Subject declaration() {
         Declarations.Found found = method == null || isOwn()
@@ -77,7 +77,7 @@ public record Subject(
                 && new Declarations(type, index).find(method, descriptor).isPresent();
     }
 
-    /** Returns whether an annotation applies to the method, and gives an attribute a value. */
+    /** Returns whether an annotation applies to the method and sets an attribute to the given value. */
     boolean declares(String descriptor, String attribute, Object value) {
         Declarations declarations = new Declarations(type, index);
         Declarations.Found found = declarations.find(guarded(), descriptor).orElse(declarations.onClass(descriptor));
@@ -99,7 +99,7 @@ public record Subject(
         return new Types(index);
     }
 
-    /** Whether the method is a step of workflows, or the undo method of one. */
+    /** Returns whether the method is a workflow step, or the undo method of a step. */
     boolean isStep() {
         return method != null && new RecordedMethods(type, index).step(method) != null;
     }

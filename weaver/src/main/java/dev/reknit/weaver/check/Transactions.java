@@ -14,9 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the annotation by which a container begins a transaction around a method: on the method, on one that it
- * overrides, or on a class or interface; itself, or carried by another. Such a transaction surrounds all attempts and
- * belongs to the caller's thread.
+ * Finds the annotation that makes a container begin a transaction around a method. The annotation may be on the method,
+ * on an overridden method, or on a class or interface, either directly or through a composed annotation. Such a
+ * transaction surrounds all attempts and belongs to the caller's thread.
  */
 final class Transactions {
     private static final Set<String> BEGIN = Set.of(
@@ -27,7 +27,10 @@ final class Transactions {
             "Ljavax/ejb/TransactionAttribute;",
             "Lio/micronaut/transaction/annotation/Transactional;");
 
-    /** A released class of the Spring Boot starter, so that every version of the starter has it. */
+    /**
+     * The class by which the Spring Boot starter is detected. It has been released, so every version of the starter
+     * contains it.
+     */
     private static final String STARTER = "dev/reknit/spring/ReknitAutoConfiguration";
 
     /** The propagation values that run a method without a transaction. */
@@ -64,7 +67,10 @@ final class Transactions {
         return Optional.empty();
     }
 
-    /** As {@link #around}, but empty where the starter for Spring Boot gives each attempt a transaction of its own. */
+    /**
+     * Like {@link #around}, but returns empty if the Spring Boot starter is present, because the starter gives each
+     * attempt its own transaction.
+     */
     static Optional<String> aroundAllAttempts(Subject subject) {
         return around(subject).filter(any -> subject.index().find(STARTER).isEmpty());
     }

@@ -18,8 +18,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Warns of transient fields in a durable state that a constructor sets: objects come back from a checkpoint without
- * running one.
+ * Warns of transient fields in a durable state that a constructor sets, because objects are recovered from a checkpoint
+ * without running a constructor.
  */
 final class TransientFields {
     static final String AFTER_RECOVERY = "Ldev/reknit/AfterRecovery;";

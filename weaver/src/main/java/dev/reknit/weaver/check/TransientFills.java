@@ -50,7 +50,10 @@ final class TransientFills {
 
     private TransientFills() {}
 
-    /** Returns their names. Methods with the annotation count as journaled, whether or not they are listed. */
+    /**
+     * Returns the names of the transient fields that only replay would restore. Methods annotated with
+     * {@code @Journaled} count as journaled even if they are not in the given list.
+     */
     static Set<String> of(Subject durable, List<MethodModel> journaled) {
         TransientFills fills = new TransientFills();
         List<Use> roots = new ArrayList<>();
@@ -95,7 +98,7 @@ final class TransientFills {
         private final Set<String> added = new HashSet<>();
         private final Set<String> tested = new HashSet<>();
 
-        /** The field whose value, or emptiness, is on top of the stack. */
+        /** The field whose value, or the result of whose emptiness test, is on top of the stack. */
         private @Nullable String top;
 
         /** Whether the top of the stack is the value that a field has after recovery anyway. */

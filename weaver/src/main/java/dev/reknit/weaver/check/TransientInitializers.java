@@ -24,11 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the initializers of transient fields that can also run for a recovered object, such as {@code new
- * ReentrantLock()}. Every constructor has to run the same one unconditionally, and use the field in no other way. It
- * may consist of constants, utility classes of the JDK, and fields that were initialized like this.
+ * ReentrantLock()}. Every constructor must run the same initializer unconditionally, and must not use the field in any
+ * other way. The initializer may consist of constants, utility classes of the JDK, and other fields that have such an
+ * initializer.
  *
- * <p>A field that the class compares with null stays null, and a boolean that it assigns stays false: that is how code
- * detects that it has to rebuild something.
+ * <p>A field that the class compares with null stays null, and a boolean field that the class assigns stays false,
+ * because code relies on these defaults to detect that it has to rebuild something.
  */
 public final class TransientInitializers {
     /** Classes that read no clock, start no thread and open nothing. */
@@ -47,7 +48,10 @@ public final class TransientInitializers {
     private final List<Map<String, Initializer>> constructors = new ArrayList<>();
     private final Set<String> excluded = new HashSet<>();
 
-    /** Whether it looks for the initializers of saved fields, which may run any code but not use the object. */
+    /**
+     * Whether this instance looks for the initializers of saved fields, which may run any code but must not use the
+     * object.
+     */
     private final boolean ofSaved;
 
     private TransientInitializers(ClassModel type, ClassIndex index, boolean ofSaved) {
@@ -147,7 +151,9 @@ public final class TransientInitializers {
         private final Set<Label> skippedTo = new HashSet<>();
         private final Set<Label> passed = new HashSet<>();
 
-        /** The slots above the object that is assigned to; negative outside of a candidate. */
+        /**
+         * The number of stack slots above the object whose field is assigned; negative outside a candidate initializer.
+         */
         private int depth = -1;
 
         /** Whether the last instruction has loaded {@code this} within a candidate. */

@@ -14,7 +14,10 @@ sealed interface TypeUse {
     /** The maximum depth of type arguments. {@code class Node<T> { Node<Map<T, T>> next; }} would expand forever. */
     int DEEPEST = 5;
 
-    /** Replaces type variables; those without a value, and what would be nested too deeply, become {@link #UNKNOWN}. */
+    /**
+     * Replaces type variables with their bindings. Unbound variables, and types that would be nested too deeply, become
+     * {@link #UNKNOWN}.
+     */
     TypeUse bind(Map<String, TypeUse> variables);
 
     /**
@@ -26,7 +29,7 @@ sealed interface TypeUse {
         return otherwise;
     }
 
-    /** The type as messages show it. */
+    /** Returns the type, formatted for messages. */
     String display();
 
     /** How deeply type arguments are nested. */

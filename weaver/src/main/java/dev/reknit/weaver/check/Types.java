@@ -25,7 +25,7 @@ record Types(ClassIndex index) {
     /** The maximum number of supertypes to follow for a type argument; damaged classes may form a cycle. */
     private static final int MAX_SUPERTYPES = 100;
 
-    /** To which primitives each widens (Java Language Specification, section 5.1.2). */
+    /** The primitive types to which each primitive type widens (Java Language Specification, section 5.1.2). */
     private static final Map<Integer, Set<Integer>> WIDER = Map.of(
             Type.BYTE, Set.of(Type.SHORT, Type.INT, Type.LONG, Type.FLOAT, Type.DOUBLE),
             Type.SHORT, Set.of(Type.INT, Type.LONG, Type.FLOAT, Type.DOUBLE),
@@ -35,8 +35,8 @@ record Types(ClassIndex index) {
             Type.FLOAT, Set.of(Type.DOUBLE));
 
     /**
-     * Whether a parameter may take a value, boxing and widening allowed. False only where that is
-     * certain.
+     * Returns whether a parameter may accept a value, allowing boxing and widening. Returns false only if the parameter
+     * certainly cannot.
      */
     boolean takes(TypeUse parameter, TypeUse value) {
         int primitive = primitive(value);
@@ -106,7 +106,7 @@ record Types(ClassIndex index) {
                 .orElseThrow();
     }
 
-    /** Whether a class may be a subclass of another, or the same. */
+    /** Returns whether a class may be the same as another class, or a subtype of it. */
     boolean mayBe(String name, String of) {
         return index.isSubtype(name, of).orElse(true);
     }
@@ -135,7 +135,7 @@ record Types(ClassIndex index) {
         }
     }
 
-    /** Whether a class is a subclass of another, or the same, for certain. */
+    /** Returns whether a class is known to be the same as another class, or a subtype of it. */
     boolean is(String name, String of) {
         return index.isSubtype(name, of).orElse(false);
     }

@@ -8,7 +8,10 @@ import java.util.List;
 final class Units {
     private Units() {}
 
-    /** Warns if a unit is set but none of its amounts is, which silently rescales their defaults. */
+    /**
+     * Warns if a unit is set but none of the amounts that use it is set, because the unit then silently rescales their
+     * default values.
+     */
     static void warn(Subject subject, Problems problems, String unit, List<String> amounts) {
         AnnotationValues values = subject.annotation();
         if (values.isWritten(unit) && !isAnyWritten(values, amounts)) {

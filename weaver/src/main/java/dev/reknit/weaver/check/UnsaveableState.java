@@ -30,7 +30,7 @@ final class UnsaveableState extends MethodVisitor {
     private final ClassModel type;
     private final Set<String> found;
 
-    /** Whether the expression so far yields a lambda, or something that holds one. */
+    /** Whether the expression read so far yields a lambda, or an object that holds a lambda. */
     private boolean unsaveable;
 
     private boolean isComparator;
@@ -45,7 +45,9 @@ final class UnsaveableState extends MethodVisitor {
         this.found = found;
     }
 
-    /** Returns the fields of a class that have such a type, or get such a value from a constructor. */
+    /**
+     * Returns the fields of a class that have an unsaveable type, or that a constructor sets to an unsaveable value.
+     */
     static Set<String> fieldsOf(ClassModel type, boolean isConstructed, ClassIndex index) {
         Predicate<String> isRecreated = field ->
                 isConstructed || TransientInitializers.ofSaved(type, index).containsKey(field);

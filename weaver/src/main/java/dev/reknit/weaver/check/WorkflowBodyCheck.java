@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks that the body of a workflow, with the methods that it calls, can be replayed. */
 final class WorkflowBodyCheck {
-    /** The engine frees the thread only for longer waits. */
+    /** The workflow engine releases the thread only for waits that are longer than this limit. */
     private static final int MAX_THREAD_WAIT_SECONDS = 10;
 
     private static final Set<String> WAITS = Set.of("sleep", "receive");
@@ -121,7 +121,7 @@ final class WorkflowBodyCheck {
                 .toList()) {
             for (Access each : calls.reach(calls.of(step))) {
                 Access field = changedField(each);
-                // Code that the body runs too, such as a lazy initialization, also runs in a replay.
+                // Code that the workflow body also runs, such as a lazy initialization, runs again in a replay.
                 if (field != null
                         && isOfReceiver(field.use, step)
                         && read.contains(declaration(field.use))
@@ -151,7 +151,10 @@ final class WorkflowBodyCheck {
                 : null;
     }
 
-    /** The fields of other classes mostly belong to results, which are recorded. */
+    /**
+     * Returns whether a field belongs to the step's own class or a supertype. Fields of other classes mostly belong to
+     * results, which are recorded.
+     */
     private boolean isOfReceiver(Use field, Subject step) {
         return !field.name().startsWith(Marks.PREFIX)
                 && subject.types().is(step.type().name(), field.owner());

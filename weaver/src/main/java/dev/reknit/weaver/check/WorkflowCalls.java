@@ -67,13 +67,16 @@ final class WorkflowCalls {
                 : List.of();
     }
 
-    /** Returns the accesses of a method itself. */
+    /** Returns the accesses in a method's own code, without following its calls. */
     List<Access> of(Subject method) {
         return code.computeIfAbsent(method.type().name(), type -> MemberAccesses.of(type, workflow.index()))
                 .getOrDefault(method.guarded().name() + method.guarded().descriptor(), List.of());
     }
 
-    /** Returns the given accesses, followed by those of the methods that they lead to, except steps. */
+    /**
+     * Returns the given accesses, followed by the accesses of the methods that are reachable from them. Steps are not
+     * followed.
+     */
     List<Access> reach(List<Access> first) {
         List<Access> all = new ArrayList<>(first);
         Set<Access> seen = new HashSet<>(first);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class AttemptsAdvice {
     private AttemptsAdvice() {}
 
-    /** Returns whether the code is not to be run at all. */
+    /** Returns whether to skip the method body entirely. */
     @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
     static boolean enter(
             @Constant Gate gate,
@@ -25,7 +25,7 @@ final class AttemptsAdvice {
         return run != null && run.isOver();
     }
 
-    /** Returns whether the code is to be run again. */
+    /** Returns whether to run the method body again. */
     @SuppressWarnings({"UnusedVariable", "ParameterName"})
     @Advice.OnMethodExit(
             onThrowable = Throwable.class,

@@ -16,9 +16,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hides generic signatures and nested classes from Byte Buddy's view of a class. The JVM ignores them, so they may be
- * malformed, missing or inconsistent with the descriptors, which would make Byte Buddy fail. Advice does not need them,
- * and Byte Buddy preserves what it does not see.
+ * Hides generic signatures and nested classes from Byte Buddy's view of a class. The JVM ignores these attributes, so
+ * they may be malformed, missing or inconsistent with the descriptors, which would make Byte Buddy fail. Advice does
+ * not need them, and Byte Buddy preserves the attributes that it does not see.
  */
 final class Erased extends ClassVisitor {
     private String name = "";

@@ -72,17 +72,17 @@ public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel
         return declared != null && declared.byDefault != null;
     }
 
-    /** A whole number. */
+    /** Returns an integral attribute. */
     public long number(String attribute) {
         return ((Number) value(attribute)).longValue();
     }
 
-    /** A floating point number. */
+    /** Returns a floating-point attribute. */
     public double real(String attribute) {
         return ((Number) value(attribute)).doubleValue();
     }
 
-    /** A flag. */
+    /** Returns a boolean attribute. */
     public boolean flag(String attribute) {
         return (Boolean) value(attribute);
     }
@@ -97,17 +97,17 @@ public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel
         return list(attribute, String.class);
     }
 
-    /** A class. */
+    /** Returns a class attribute. */
     public Type type(String attribute) {
         return (Type) value(attribute);
     }
 
-    /** Several classes. */
+    /** Returns a class array attribute. */
     public List<Type> types(String attribute) {
         return list(attribute, Type.class);
     }
 
-    /** The name of an enum's constant. */
+    /** Returns the name of the constant of an enum attribute. */
     public String constant(String attribute) {
         return ((AnnotationModel.EnumValue) value(attribute)).name();
     }
@@ -121,9 +121,9 @@ public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel
     }
 
     /**
-     * Returns a value in the form in which {@link AnnotationModel#values()} has it. A value of the wrong type reads as
-     * the default, because selection and the checks of other members read an annotation before its own check rejects
-     * it.
+     * Returns a value in the form that {@link AnnotationModel#values()} uses. A value of the wrong type is read as the
+     * default, because member selection and the checks of other members read an annotation before its own check can
+     * reject it.
      */
     public Object value(String attribute) {
         Object own = written.values().get(attribute);

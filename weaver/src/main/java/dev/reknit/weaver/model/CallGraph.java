@@ -25,7 +25,10 @@ public final class CallGraph {
     /** Bounds the analysis, and thus the start-up time, for any application. */
     private static final int MAX_METHODS = 20_000;
 
-    /** The bound for each library call. Clock reads and randomness found deeper are mostly hash seeds or cache ages. */
+    /**
+     * The maximum number of methods to visit for each library call. Clock reads and randomness found beyond this limit
+     * mostly serve as hash seeds or cache ages.
+     */
     private static final int MAX_OF_LIBRARY = 60;
 
     private final ClassIndex index;
@@ -113,8 +116,8 @@ public final class CallGraph {
     }
 
     /**
-     * Handles a static field, which may hold any object that its class initializer creates. Follows the initializer's
-     * calls between the previous access to a field of that class and the assignment of this one.
+     * Handles a static field, which may hold any object that its class initializer creates. Follows the calls that the
+     * initializer makes between its previous access to a field of that class and its assignment of this field.
      */
     private void initialize(Use field) {
         if (!within.test(field.owner())) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Resolves composed annotations, to any depth. With {@code @Retry @interface RemoteCall {}}, {@code @RemoteCall} is the
  * carrier, and acts as the {@code @Retry} that it carries. The mapping of the carrier's attributes is documented in the
- * runtime, which does the same by reflection for unwoven classes. Safe for use by several threads.
+ * runtime, which resolves composed annotations by reflection for unwoven classes. Safe for use by several threads.
  */
 final class Carriers {
     private static final String PLATFORM = "Ljava/";

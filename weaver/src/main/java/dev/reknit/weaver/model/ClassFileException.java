@@ -18,7 +18,7 @@ public final class ClassFileException extends RuntimeException {
         this.tooLarge = tooLarge;
     }
 
-    /** A class that would be too large once woven. */
+    /** Creates the exception for a class that would be too large once woven. */
     public static ClassFileException tooLarge(String what) {
         return new ClassFileException(
                 "the class is too large once woven: " + what + "; guard fewer of its methods, or split it", true, null);

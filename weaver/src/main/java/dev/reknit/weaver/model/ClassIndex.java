@@ -93,12 +93,14 @@ public final class ClassIndex {
         this.files = files;
     }
 
-    /** An index of what a class loader sees; null for the bootstrap loader. */
+    /** Returns an index of the classes that a class loader sees. A null loader stands for the bootstrap loader. */
     public static ClassIndex of(@Nullable ClassLoader loader) {
         return new ClassIndex(new Loaded(loader == null ? ClassLoader.getPlatformClassLoader() : loader));
     }
 
-    /** The class of an internal name; empty if it is not found or cannot be read. Method bodies are not looked at. */
+    /**
+     * Returns the class with an internal name; empty if it is not found or cannot be read. Method bodies are not read.
+     */
     public Optional<ClassModel> find(String name) {
         Optional<ClassModel> found = known.get(name);
         if (found == null) {
@@ -220,7 +222,9 @@ public final class ClassIndex {
         }
     }
 
-    /** An annotation of a class by its descriptor: its own, else that of the nearest superclass that has one. */
+    /**
+     * Returns the annotation with a descriptor from the class itself, or else from the nearest superclass that has it.
+     */
     public Optional<OnClass> annotation(ClassModel type, String descriptor) {
         Set<String> seen = new HashSet<>();
         for (ClassModel each = type; each != null && seen.add(each.name()); each = annotatedParent(each)) {
@@ -237,7 +241,7 @@ public final class ClassIndex {
         return parent == null ? null : annotated(parent).orElse(null);
     }
 
-    /** A type that {@linkplain #passesOnAnnotations passes on} annotations; empty if it does not. */
+    /** Returns the named type if it {@linkplain #passesOnAnnotations passes on} annotations; otherwise empty. */
     public Optional<ClassModel> annotated(String name) {
         return RawClassFile.isPlatform(name) || !passesOnAnnotations(name) ? Optional.empty() : find(name);
     }

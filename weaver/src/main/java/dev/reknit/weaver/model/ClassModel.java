@@ -7,23 +7,23 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the weaver knows of a class. Names are internal, with slashes.
+ * The weaver's model of a class. Names are internal names, with slashes.
  *
- * <p>The weaver has this model beside Byte Buddy's, whose type pool takes about a second when a program weaves its
- * first class.
+ * <p>The weaver uses its own model in addition to Byte Buddy's, whose type pool takes about a second when a program
+ * weaves its first class.
  *
  * @param version the class file's major version
  * @param access the access flags in the class file's header
- * @param modifiers as the source has them: a nested class may be private or static
+ * @param modifiers the modifiers as declared in the source, where a nested class may be private or static
  * @param signature the generic signature; null if there is none
  * @param superName the superclass; null for {@code java/lang/Object} and modules
- * @param annotations those of the class itself
- * @param methods all, constructors and the initializer among them
+ * @param annotations the annotations of the class itself
+ * @param methods all methods, including constructors and the static initializer
  * @param attributes the names of the non-standard class file attributes, which identify some compilers
- * @param nest its nest: the classes that may access each other's private members
- * @param permitted the names of the classes that may extend it, if it is sealed; else empty
- * @param local whether it is a local or anonymous class
- * @param lambdas the lambdas and method references in its code; empty if the code was not read
+ * @param nest the classes that may access each other's private members
+ * @param permitted the names of the permitted subclasses if the class is sealed; otherwise empty
+ * @param local whether the class is local or anonymous
+ * @param lambdas the lambdas and method references in the code; empty if the code was not read
  */
 public record ClassModel(
         int version,
@@ -47,7 +47,7 @@ public record ClassModel(
      *
      * @param type the internal name of the interface that it implements
      * @param name the name of the method that it implements
-     * @param descriptor of that method, as the interface has it
+     * @param descriptor the descriptor of that method, as declared in the interface
      * @param body the method that is called
      */
     public record Lambda(String type, String name, String descriptor, MethodModel.Call body) {}

@@ -13,14 +13,14 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the annotations that apply to the methods of a class. It searches in this order:
+ * Finds the annotations that apply to the methods of a class. The search order is:
  *
  * <ol>
- *   <li>on the method;
- *   <li>unless it is private or static, on its class and then on each superclass: there first on the abstract method
- *       that it implements, then on the class;
- *   <li>on the interfaces of all these, nearest first: first on the method that it implements, then on the interface;
- *       not for {@code equals}, {@code hashCode} and {@code toString}.
+ *   <li>The method itself.
+ *   <li>Unless the method is private or static, its class and then each superclass. In a superclass, the abstract
+ *       method that the method implements is searched before the class.
+ *   <li>The interfaces of all these classes, nearest first. In an interface, the implemented method is searched before
+ *       the interface. This step is skipped for {@code equals}, {@code hashCode} and {@code toString}.
  * </ol>
  *
  * <p>In each place, the annotation may come from a {@linkplain Carriers composed annotation}. Not thread-safe.
@@ -97,7 +97,10 @@ public final class Declarations {
         return Optional.ofNullable(found);
     }
 
-    /** Returns the annotation that the class itself bears or carries; null if there is none. */
+    /**
+     * Returns the annotation on the class itself, whether direct or through a composed annotation; null if there is
+     * none.
+     */
     public @Nullable Found onClass(String descriptor) {
         return on(type, null, type.annotations(), descriptor);
     }
@@ -153,7 +156,7 @@ public final class Declarations {
     private @Nullable Found on(
             ClassModel owner, @Nullable MethodModel method, List<AnnotationModel> borne, String descriptor) {
         if (method == null && descriptor.equals(Marks.REDUNDANT)) {
-            return null; // On a class it applies to instances, not methods.
+            return null; // On a class, this annotation applies to instances, not to methods.
         }
         Optional<AnnotationModel> itself = AnnotationModel.find(borne, descriptor);
         if (itself.isPresent()) {

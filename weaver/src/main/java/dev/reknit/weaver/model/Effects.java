@@ -53,7 +53,8 @@ final class Effects extends MethodVisitor {
     }
 
     /**
-     * Counts {@code new} instructions. A constructor call without a pending one is {@code this(…)} or {@code super(…)}.
+     * Counts {@code new} instructions. A constructor call without a pending {@code new} is {@code this(…)} or
+     * {@code super(…)}.
      */
     @Override
     public void visitTypeInsn(int opcode, String type) {
@@ -61,7 +62,7 @@ final class Effects extends MethodVisitor {
         super.visitTypeInsn(opcode, type);
     }
 
-    /** Adds the one effect that stands for all but the calls within the class. */
+    /** Adds, at most once, the effect that represents all effects other than calls within the class. */
     private void addOther() {
         if (!hasOther) {
             hasOther = true;

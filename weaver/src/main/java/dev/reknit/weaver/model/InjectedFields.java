@@ -23,7 +23,7 @@ public final class InjectedFields {
     private static final String AUTOWIRED = "Lorg/springframework/beans/factory/annotation/Autowired;";
     private static final String PERSISTENCE_CONTEXT = "Ljakarta/persistence/PersistenceContext;";
 
-    /** Distinguished from a written annotation by identity. */
+    /** The annotation that is added to injected fields. It is distinguished from an explicit annotation by identity. */
     private static final AnnotationModel IMPLIED = new AnnotationModel(EPHEMERAL, Map.of());
 
     private static final Set<String> INJECTING =
@@ -54,13 +54,16 @@ public final class InjectedFields {
 
     record Parameter(MethodModel method, int index) {}
 
-    /** Returns whether a class may have such fields. A woven class keeps the state that it was woven with. */
+    /**
+     * Returns whether a class may have injected fields to mark. An already woven class keeps the state fields that it
+     * was woven with.
+     */
     static boolean concern(ClassModel type) {
         return type.annotation("Ldev/reknit/Checkpointed;").isPresent() && !type.isWoven();
     }
 
     /**
-     * Adds the annotation to a model that is being read.
+     * Adds {@code @Ephemeral} to the injected fields of a model that is being read.
      *
      * @param code the same class with its method bodies
      * @param configured the parameters with {@code @Value}, which receive data
@@ -154,7 +157,7 @@ public final class InjectedFields {
         return false;
     }
 
-    /** Writes the annotation to a field of the woven class, where the runtime reads it. */
+    /** Writes the implied {@code @Ephemeral} annotation to a field of the woven class, where the runtime reads it. */
     public static void annotate(ClassModel type, String name, @Nullable FieldVisitor into) {
         FieldModel field = type.field(name).orElse(null);
         if (into != null && field != null && field.annotation(EPHEMERAL).orElse(null) == IMPLIED) {

@@ -11,14 +11,17 @@ import org.jspecify.annotations.Nullable;
  * A method of a class file.
  *
  * @param signature the generic signature; null if there is none
- * @param exceptions internal names of the exceptions it declares
+ * @param exceptions the internal names of the declared exceptions
  * @param keys the indexes of the parameters that are marked as keys
- * @param writes where its code assigns fields of its own class; empty if the code was not read
- * @param passedOn the call that it merely delegates to; empty if it does anything else, or was not read
- * @param unrecorded the clocks and random sources that it uses and the journal cannot record, in source notation; empty
- *     if the code was not read
- * @param effects what its code does that may change an object; empty if it only reads, or was not read
- * @param callerQuestions the methods by which its code finds out who called it; empty if it does not, or was not read
+ * @param writes the method's assignments to fields of its own class; empty if the code was not read
+ * @param passedOn the call that the method merely delegates to; empty if it does anything else, or if the code was not
+ *     read
+ * @param unrecorded the clocks and random sources that the method uses and that the journal cannot record, in source
+ *     notation; empty if the code was not read
+ * @param effects the operations of the method that may change an object; empty if it only reads, or if the code was not
+ *     read
+ * @param callerQuestions the methods that this method calls to identify its caller; empty if there are none, or if the
+ *     code was not read
  */
 public record MethodModel(
         int access,
@@ -55,10 +58,10 @@ public record MethodModel(
             @Nullable String field) {}
 
     /**
-     * Something that may change an object.
+     * An operation that may change an object.
      *
-     * @param own the method of the same class that is called; null for a value that is stored in a field or an array,
-     *     and for a call of other code
+     * @param own the called method of the same class; null for a store into a field or an array, and for a call of
+     *     other code
      */
     public record Effect(@Nullable Call own) {}
 
@@ -72,7 +75,7 @@ public record MethodModel(
         return with(otherDescriptor, signature);
     }
 
-    /** Returns a method whose only parameter has the type of this one's result. */
+    /** Returns a method whose only parameter has the result type of this method. */
     public MethodModel takingResult() {
         String result = "\\(.*\\)([^^]*).*";
         return with(

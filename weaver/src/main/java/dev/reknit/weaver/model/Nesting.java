@@ -15,7 +15,7 @@ final class Nesting {
     private @Nullable String host;
     private @Nullable String outer;
 
-    /** A nested class that the file mentions, and the class it is a member of. */
+    /** Records a nested class that the file mentions, and the class that it is a member of. */
     void inner(String nested, @Nullable String memberOf) {
         inner.add(nested);
         if (memberOf != null) {
@@ -23,7 +23,7 @@ final class Nesting {
         }
     }
 
-    /** The class around a local or anonymous one. */
+    /** Records the enclosing class of a local or anonymous class. */
     void outer(String owner) {
         outer = owner;
     }

@@ -73,10 +73,10 @@ public final class RawClassFile {
 
     private final byte[] bytes;
     private final int entries;
-    /** Where the pool ends, once it was scanned. */
+    /** The offset at which the constant pool ends; set by the scan. */
     private int end = UNKNOWN;
 
-    /** Where each entry begins; null until the pool was {@linkplain #scan scanned}. */
+    /** The offset of each constant pool entry; null until the pool has been {@linkplain #scan scanned}. */
     private int @Nullable [] positions;
 
     /** The entries with the names of the attributes that hold annotations; 0 if there is none. */
@@ -177,8 +177,8 @@ public final class RawClassFile {
     }
 
     /**
-     * Like {@link #hasTextBeginning(String)}, but also records the answers to the other questions, so that the pool
-     * is scanned only once. Returns false for a truncated file.
+     * Like {@link #hasTextBeginning(String)}, but also caches the data that the other queries of this class need, so
+     * that the pool is scanned only once. Returns false for a truncated file.
      */
     public boolean scan(String beginning) {
         int[] found = new int[entries];

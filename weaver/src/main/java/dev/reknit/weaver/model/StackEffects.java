@@ -66,12 +66,12 @@ public final class StackEffects {
         }
     }
 
-    /** The slots that an instruction takes. */
+    /** Returns the number of stack slots that an instruction pops. */
     public static int taken(int opcode) {
         return TAKEN[opcode];
     }
 
-    /** The slots that an instruction leaves. */
+    /** Returns the number of stack slots that an instruction pushes. */
     public static int left(int opcode) {
         return LEFT[opcode];
     }

@@ -6,7 +6,9 @@ import dev.reknit.Workflow;
 import dev.reknit.workflow.Workflows;
 import org.springframework.stereotype.Service;
 
-/** Places orders. One that a crash interrupts is finished by the next start, at the price that was quoted. */
+/**
+ * Places orders. If a crash interrupts an order, the next start of the shop completes it at the price that was quoted.
+ */
 @Service
 class Checkout {
     private final Supplier supplier;
@@ -32,7 +34,10 @@ class Checkout {
         return new Receipt(visit, article, cents, sold);
     }
 
-    /** The customer gets the receipt at once, so another run waits for the payment. Its key makes this idempotent. */
+    /**
+     * Starts a separate workflow run that waits for the payment, so that the customer gets the receipt at once. The
+     * order is the key of that run, which makes this step idempotent.
+     */
     @Step
     private void requestShipment(String order, int cents) {
         Workflows.start(() -> parcels.ship(order, cents));

@@ -11,7 +11,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 
-/** Keep the shop busy, so that there is something to see; {@code --shop.customers=false} sends them home. */
+/** Simulates customers, so that the shop has traffic to observe. {@code --shop.customers=false} disables them. */
 @Component
 @ConditionalOnProperty(name = "shop.customers", matchIfMissing = true)
 class Customers {
@@ -24,7 +24,10 @@ class Customers {
         this.environment = environment;
     }
 
-    /** Two at a time, who want the same. One in twenty pays too little, and one not at all. */
+    /**
+     * Simulates one customer. Two run at a time and order the same article. One customer in twenty pays too little, and
+     * one in twenty does not pay.
+     */
     @Scheduled(fixedRate = 1_000)
     @Scheduled(fixedRate = 1_000)
     void visit() {

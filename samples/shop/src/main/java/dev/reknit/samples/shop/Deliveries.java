@@ -15,7 +15,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.util.UriComponentsBuilder;
 import reactor.core.publisher.Mono;
 
-/** Asks the supplier without a thread that waits. A timeout cancels the request. */
+/** Calls the supplier asynchronously, without blocking a thread. A timeout cancels the request. */
 @RestController
 class Deliveries {
     private final HttpClient client = HttpClient.newHttpClient();

@@ -9,13 +9,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/** The supplier's server. It fails one request in five, never answers one in thirty, and is down for ten seconds of each minute. */
+/**
+ * The supplier's server. It fails one request in five, never answers one in thirty, and is down for ten seconds of each
+ * minute.
+ */
 final class FlakyNeighbour implements AutoCloseable {
     private final HttpServer server;
     private final boolean flaky;
     private final long beganNanos = System.nanoTime();
 
-    /** Starts it; tests take one that is not flaky, and choose their faults. */
+    /** Starts the server. Tests pass {@code false} and inject their own faults. */
     FlakyNeighbour(boolean flaky) throws IOException {
         this.flaky = flaky;
         server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);

@@ -5,7 +5,7 @@ import dev.reknit.FallbackHandler;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** Answers from the database while the supplier does not. */
+/** A fallback that reads the price from the database when the supplier is unavailable. */
 @Component
 class ListPrices implements FallbackHandler<Integer> {
     private final JdbcClient database;

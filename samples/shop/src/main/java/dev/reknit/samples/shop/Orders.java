@@ -7,7 +7,7 @@ import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Transactional;
 
-/** The shop's books. */
+/** Records the shop's sales in the database. */
 @Service
 class Orders {
     private final JdbcClient database;
@@ -17,8 +17,8 @@ class Orders {
     }
 
     /**
-     * Books a sale unless it exists, and returns how many of the article are sold. PostgreSQL aborts one of two
-     * concurrent transactions; the retry has a new one.
+     * Records a sale unless it already exists, and returns the number of units sold of the article. If two transactions
+     * conflict, PostgreSQL aborts one of them; the retry runs in a new transaction.
      */
     @Retry(retryOn = ConcurrencyFailureException.class)
     @Transactional(isolation = Isolation.SERIALIZABLE)

@@ -9,7 +9,9 @@ import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.web.service.registry.ImportHttpServices;
 
-/** The application. Its surroundings are started before it, and customers afterwards. */
+/**
+ * The shop application. The services that it depends on start before it, and the simulated customers start after it.
+ */
 @SpringBootApplication(proxyBeanMethods = false)
 @EnableScheduling
 @ImportHttpServices(group = "supplier", types = Supplier.class)

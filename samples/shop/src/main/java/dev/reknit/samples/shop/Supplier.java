@@ -9,9 +9,12 @@ import dev.reknit.Timeout;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.service.annotation.GetExchange;
 
-/** The neighbour, as the shop sees it. Spring makes the client; the numbers of its policies are in {@code application.yml}. */
+/**
+ * The HTTP client interface of the supplier. Spring generates the client; the settings of its policies are in
+ * {@code application.yml}.
+ */
 interface Supplier {
-    /** In cents. */
+    /** Returns the price of an article in cents. */
     @GetExchange("/prices/{article}")
     @Fallback(ListPrices.class)
     @Retry(abortOn = CircuitBreakerOpenException.class)

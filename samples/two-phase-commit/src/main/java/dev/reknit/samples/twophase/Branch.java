@@ -40,8 +40,9 @@ record Branch(String name, XAResource resource, Steps steps) implements XAResour
     }
 
     /**
-     * PostgreSQL's driver reports a server that shuts down as {@code XAER_RMERR}. To a manager that means a heuristic
-     * rollback, which it leaves to an operator. But the branch is still prepared, and recovery should commit it.
+     * Returns whether the failure was caused by a server shutdown. PostgreSQL's driver reports a shutdown as
+     * {@code XAER_RMERR}, which a transaction manager treats as a heuristic rollback and leaves to an operator.
+     * However, the branch is still prepared, and recovery should commit it.
      */
     private static boolean isServerShutdown(XAException failure) {
         return failure.errorCode == XAException.XAER_RMERR

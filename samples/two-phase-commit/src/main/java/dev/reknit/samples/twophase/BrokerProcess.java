@@ -9,11 +9,14 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ActiveMQServers;
 import org.apache.activemq.artemis.core.server.JournalType;
 
-/** A persistent Artemis broker on the loopback interface. It prints its port, and ends with its standard input. */
+/**
+ * A persistent Artemis broker on the loopback interface. It prints its port, and exits when its standard input is
+ * closed.
+ */
 public final class BrokerProcess {
     private BrokerProcess() {}
 
-    /** Takes the folder of its journal, and its port; 0 for any. */
+    /** Starts the broker. The arguments are the journal folder and the port (0 for any free port). */
     public static void main(String[] arguments) throws Exception {
         Configuration configuration = new ConfigurationImpl()
                 .setSecurityEnabled(false)

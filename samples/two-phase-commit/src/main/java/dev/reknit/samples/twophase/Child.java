@@ -28,7 +28,7 @@ final class Child {
         try {
             process.getErrorStream().transferTo(System.err);
         } catch (IOException killed) {
-            // It has nothing more to log.
+            // The child process has no more output to log.
         }
     }
 

@@ -12,7 +12,7 @@ final class Deployment implements AutoCloseable {
     private Child broker;
     private Child shop;
 
-    /** Starts both. They keep their files in a folder. */
+    /** Starts the shop and the broker, which keep their files in the given folder. */
     Deployment(Path folder, String ordersUrl, String paymentsUrl) throws IOException {
         this.folder = folder;
         this.ordersUrl = ordersUrl;

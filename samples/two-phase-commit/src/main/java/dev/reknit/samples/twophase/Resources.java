@@ -67,7 +67,7 @@ final class Resources {
             BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store)
                     .setObjectStoreDir(log.toString());
         }
-        // One process needs no sockets.
+        // With a single process, Narayana needs no sockets.
         arjPropertyManager.getCoordinatorEnvironmentBean().setTransactionStatusManagerEnable(false);
         arjPropertyManager.getCoreEnvironmentBean().setProcessImplementationClassName(UuidProcessId.class.getName());
         // Recovery never runs beside a transaction here, so it need not wait for one to end.
@@ -121,8 +121,9 @@ final class Resources {
     }
 
     /**
-     * Lets Narayana commit or roll back the branches that a crash has left prepared. Call it before the first durable
-     * object is constructed, which would otherwise wait for the branch that has its decision.
+     * Lets Narayana commit or roll back the branches that a crash has left prepared. Call this method before
+     * constructing the first durable object; otherwise the object would wait for the branch that holds its commit
+     * decision.
      *
      * @return the number of branches that are still prepared
      */

@@ -2,7 +2,10 @@ package dev.reknit.samples.twophase;
 
 import java.util.function.Consumer;
 
-/** Derives the {@link Step} of a commit from the calls that its branches get. For the committing thread. */
+/**
+ * Derives the {@link Step} of a commit from the calls that its branches receive. Only the committing thread may use an
+ * instance.
+ */
 final class Steps {
     static final Steps NONE = new Steps(step -> {});
 

@@ -7,11 +7,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Kills the shop and its embedded databases at each step of a commit, and compares the participants after the restart. */
+/**
+ * Kills the shop and its embedded databases at each step of a commit, and compares the participants after the restart.
+ */
 public final class TwoPhaseSample {
     private TwoPhaseSample() {}
 
-    /** Runs it; the exit code is 1 if a participant has a wrong result. */
+    /** Runs the sample. The exit code is 1 if a participant has a wrong result. */
     public static void main(String[] arguments) throws IOException {
         Path folder = Files.createTempDirectory("two-phase-commit");
         System.out.println("The data is in " + folder);

@@ -75,7 +75,7 @@ public final class Flow {
         return total;
     }
 
-    /** Fails at the bottom, where it is retried. */
+    /** Recurses, and fails in the innermost call, which is the call that is retried. */
     @Retry(jitter = 0)
     public int recursive(int levels, Script script) {
         return levels == 0 ? script.attempt() : recursive(levels - 1, script) + 1;

@@ -22,7 +22,7 @@ public final class Attempts {
         this.script = script;
     }
 
-    /** Fails as the script says; then it did not happen. */
+    /** Makes one attempt of the script. If the attempt fails, the call is rolled back. */
     @Journaled
     public int once(String what) {
         enter(what);
@@ -37,7 +37,7 @@ public final class Attempts {
         return script.attempt();
     }
 
-    /** A journaled call of its own. */
+    /** The fallback, which runs as a separate journaled call. */
     @Journaled
     public int instead(String what) {
         enter("instead of " + what);

@@ -2,7 +2,7 @@ package dev.reknit.scenarios.durable;
 
 import dev.reknit.Checkpointed;
 
-/** Is given an object that is durable by itself when it is constructed. */
+/** A durable class whose constructor receives another, independently durable object. */
 @Checkpointed
 public class Audit {
     private final Account account;
@@ -12,7 +12,10 @@ public class Audit {
         this.account = account;
     }
 
-    /** Not journaled: safe with the next checkpoint. */
+    /**
+     * Counts the query and returns the balance. The change is not journaled, so it becomes durable with the next
+     * checkpoint.
+     */
     public long ask() {
         asked++;
         return account.cents();

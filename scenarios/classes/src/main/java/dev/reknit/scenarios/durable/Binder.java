@@ -38,7 +38,7 @@ final class Binder implements Runnable {
         targets.put("only", target);
     }
 
-    /** Keeps more targets than a search of its fields reads. */
+    /** Returns a task that captures more targets than a search of its fields will read. */
     static Runnable ofMany(List<?> all) {
         List<Object> targets = new ArrayList<>(all);
         targets.addAll(all);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Tasks, which lead back to the board, and are handed out and given back as arguments. */
+/** A board of tasks that refer back to the board. Tasks are returned to callers and passed back in as arguments. */
 @Checkpointed(onDivergence = OnDivergence.REFUSE)
 public class Board {
     private final Map<Integer, Task> tasks = new LinkedHashMap<>();
@@ -63,14 +63,14 @@ public class Board {
         return tasks.get(number);
     }
 
-    /** All of it, and whether each task is one object wherever it is referred to. */
+    /** Returns the whole state as a string, including whether all references to a task point to the same instance. */
     public String state() {
         boolean one = assignments.stream().allMatch(each -> tasks.get(each.task.number) == each.task)
                 && tasks.values().stream().allMatch(each -> each.board == null || each.board == this);
         return tasks.values() + " " + assignments + (one ? "" : " copies");
     }
 
-    /** Has no equals, so it is itself and no other. */
+    /** A task that does not override {@code equals}, so it is compared by identity. */
     public static final class Task {
         private final int number;
         private final int[] hours = new int[1];
@@ -100,7 +100,7 @@ public class Board {
         }
     }
 
-    /** Leads to a task. */
+    /** An object that refers to a task. */
     public static final class Assignment {
         private final Task task;
         private final String to;

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Refers to others that are durable by themselves: in a field, in a collection, and in arguments of calls. */
+/** Refers to other, independently durable objects: in a field, in a collection, and in call arguments. */
 @Checkpointed
 public class Customer {
     @Key

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Has objects of any class of the JDK that may be saved, by names. */
+/** Stores named samples of every JDK class that can be saved. */
 @Checkpointed
 public class Kept {
     @Key
@@ -25,7 +25,7 @@ public class Kept {
         samples.put(kind, some);
     }
 
-    /** Not journaled: safe with the next checkpoint. */
+    /** Adds samples. The change is not journaled, so it becomes durable with the next checkpoint. */
     public void addAll(Map<String, List<@Nullable Object>> all) {
         samples.putAll(all);
     }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Owned by orders; changes. */
+/** A mutable order line, owned by the orders that contain it. */
 public class Line {
     private final String item;
     private final List<String> notes = new ArrayList<>();
@@ -18,7 +18,7 @@ public class Line {
         this.count = count;
     }
 
-    /** Puts another behind this one. */
+    /** Links another line after this line, and returns this line. */
     public Line then(Line other) {
         next = other;
         return this;

@@ -20,12 +20,12 @@ public final class Meter {
 
     private long total;
 
-    /** Creates one that asks which of its replicas are broken. */
+    /** Creates a meter whose replicas fail when the predicate accepts their number. */
     public Meter(IntPredicate broken) {
         this.broken = broken;
     }
 
-    /** Adds an amount, and gives the total. */
+    /** Adds an amount, and returns the total. */
     @Journaled
     public long add(long amount) {
         total += amount;

@@ -7,8 +7,8 @@ import dev.reknit.Key;
 import java.util.UUID;
 
 /**
- * Durable classes in others, whose private members each may use; two of them are one class before and after it was
- * renamed.
+ * Nested durable classes that can access private members of their nestmates. Two of them represent the same class
+ * before and after a rename.
  */
 public final class Nested {
     private Nested() {}
@@ -52,7 +52,7 @@ public final class Nested {
         }
     }
 
-    /** As a class was. */
+    /** The class before the rename. */
     @Checkpointed(name = "renamed")
     public static final class Before {
         private int amount;
@@ -63,7 +63,7 @@ public final class Nested {
         }
     }
 
-    /** As it is now. */
+    /** The class after the rename. */
     @Checkpointed(name = "renamed")
     @FormerNames("dev.reknit.scenarios.durable.Nested$Before")
     public static final class After {

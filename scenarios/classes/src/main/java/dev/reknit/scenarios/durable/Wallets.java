@@ -6,11 +6,11 @@ import dev.reknit.FormerNames;
 import dev.reknit.Journaled;
 import java.util.List;
 
-/** Releases of one class. */
+/** Successive versions of the same durable class. */
 final class Wallets {
     private Wallets() {}
 
-    /** Keeps 2 %. */
+    /** The first version, which deducts a fee of 2 %. */
     @Checkpointed(name = "wallet")
     static final class First {
 
@@ -35,7 +35,7 @@ final class Wallets {
         }
     }
 
-    /** Keeps 3 %, and rejects an amount that the first accepted. */
+    /** A later version, which deducts 3 % and rejects an amount that the first version accepted. */
     @Checkpointed(name = "wallet")
     @FormerNames("dev.reknit.scenarios.durable.Wallets$First")
     static final class Fixed {
@@ -64,7 +64,9 @@ final class Wallets {
         }
     }
 
-    /** Is recovered before its class has the constant that its methods read. */
+    /**
+     * A singleton that is recovered during class initialization, before the constant that its methods read is assigned.
+     */
     @Checkpointed(name = "wallet")
     @FormerNames("dev.reknit.scenarios.durable.Wallets$First")
     static final class Singleton {

@@ -1,6 +1,6 @@
 /**
- * Objects that outlive the process: each class of one kind of thing that may be saved or written to the journal. Start reading at {@link
- * dev.reknit.scenarios.durable.Orders}.
+ * Objects that outlive the process. Each class covers one kind of data that can be saved or journaled. Start reading at
+ * {@link dev.reknit.scenarios.durable.Orders}.
  */
 @NullMarked
 package dev.reknit.scenarios.durable;

@@ -1,6 +1,6 @@
 /**
- * A class for class loaders that see little. Start reading at {@link
- * dev.reknit.scenarios.loaders.Isolated}.
+ * A class for testing class loaders with restricted visibility. Start reading at
+ * {@link dev.reknit.scenarios.loaders.Isolated}.
  */
 @NullMarked
 package dev.reknit.scenarios.loaders;

@@ -8,7 +8,7 @@ import dev.reknit.Retry;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/** Failures that reach the caller: the very object that was thrown. */
+/** Methods whose failures must reach the caller as the same exception instance that was thrown. */
 public final class Failures {
     @Ephemeral
     private int attempts;

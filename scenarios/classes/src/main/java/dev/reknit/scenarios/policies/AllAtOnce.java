@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All policies on one method. Each attempt tries the alternates in turn, each from the state that the
- * call found; when all have failed it is retried; when no retry is left the fallback answers.
+ * All policies on one method. Each attempt tries the alternates in turn, and each alternate starts from the state at
+ * the beginning of the call. If all alternates fail, the attempt is retried. When no retry is left, the fallback
+ * supplies the result.
  */
 public final class AllAtOnce {
     @Ephemeral

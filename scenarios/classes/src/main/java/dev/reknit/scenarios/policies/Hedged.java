@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
-/** Second attempts beside slow ones; last results; futures; budgets. */
+/** Methods that use hedging, last known results, futures and budgets. */
 public final class Hedged {
     /** The source that {@link #known} calls. */
     public Callable<String> source = () -> "";

@@ -36,13 +36,13 @@ public class Prices {
         return known.get(article);
     }
 
-    /** Takes over prices, all or none. */
+    /** Applies a batch of prices atomically: either all of them or none. */
     @Checkpointed
     public void update(List<Price> batch) {
         batch.forEach(price -> known.put(price.article(), price.checked()));
     }
 
-    /** Gives prices. */
+    /** A service that supplies prices. */
     public interface PriceService {
         /** The price of an article. */
         Price price(String article);

@@ -4,12 +4,14 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Retry;
 import java.io.Serializable;
 
-/** Serializable classes that do not say which version they are. Their old files must stay readable. */
-@SuppressWarnings("serial") // the point of it
+/**
+ * Serializable classes that declare no {@code serialVersionUID}. Files serialized before weaving must stay readable.
+ */
+@SuppressWarnings("serial") // the missing serialVersionUID is what is being tested
 public final class Saved {
     private Saved() {}
 
-    /** Without an initializer, so that weaving gives it one. */
+    /** Has no static initializer, so weaving adds one. */
     public static class Account implements Serializable, Comparable<Account> {
         protected String owner = "nobody";
         private long cents;
@@ -32,7 +34,7 @@ public final class Saved {
         }
     }
 
-    /** With an initializer. */
+    /** Already has a static initializer. */
     public static class Counted extends Account {
         static final int[] MADE = {0};
 

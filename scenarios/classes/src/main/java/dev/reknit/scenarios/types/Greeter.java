@@ -38,7 +38,7 @@ public interface Greeter {
     /** Takes everything from the interface. */
     record Plain(Script script) implements Greeter {}
 
-    /** Overrides, guarded, and calls the default. */
+    /** Overrides the default method with a guarded method that calls it. */
     record Polite(Script script) implements Greeter {
         @Override
         @Retry(maxRetries = 2, jitter = 0)

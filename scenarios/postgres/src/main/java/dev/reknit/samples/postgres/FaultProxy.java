@@ -23,7 +23,7 @@ public final class FaultProxy implements AutoCloseable {
         inBackground(this::accept);
     }
 
-    /** Returns the port that it listens on. */
+    /** Returns the port that the proxy listens on. */
     public int port() {
         return listener.getLocalPort();
     }
@@ -38,7 +38,10 @@ public final class FaultProxy implements AutoCloseable {
         links.forEach(Link::close);
     }
 
-    /** Drops all further traffic of the open connections, even their closing, as a firewall does. New ones work. */
+    /**
+     * Drops all further traffic on the open connections, as a firewall does, and does not even forward their closing.
+     * New connections still work.
+     */
     public synchronized void silence() {
         links.forEach(each -> each.dropping = true);
     }
@@ -132,7 +135,7 @@ public final class FaultProxy implements AutoCloseable {
                     server) {
                 client.setSoLinger(true, 0);
             } catch (IOException closed) {
-                // The other direction was first.
+                // The thread for the opposite direction has already closed the sockets.
             }
         }
     }

@@ -47,7 +47,8 @@ final class Installation {
     }
 
     /**
-     * Returns the folder of a conda-forge package's programs. It is not in the home folder, as other users run them.
+     * Returns the folder with the programs of a conda-forge package. The folder is outside the home folder, because
+     * other users run the programs.
      */
     static Path fromCondaForge(String name, String program) throws IOException, InterruptedException {
         Path folder = shared(name);

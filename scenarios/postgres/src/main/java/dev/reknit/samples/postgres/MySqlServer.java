@@ -53,7 +53,7 @@ public final class MySqlServer implements AutoCloseable {
                 last);
     }
 
-    /** Starts it again after {@link #kill()}, on the same port. */
+    /** Restarts the server on the same port after {@link #kill()}. */
     public void start() throws IOException, InterruptedException {
         process.start(command(option), url(""));
     }

@@ -9,7 +9,10 @@ import java.util.List;
 public final class PgBouncer implements AutoCloseable {
     private final ServerProcess process = new ServerProcess("pgbouncer");
 
-    /** Starts it for the loopback port of a running {@link PostgresServer}, or of a {@link FaultProxy} to one. */
+    /**
+     * Starts PgBouncer in front of the given loopback port, which belongs to a running {@link PostgresServer} or to a
+     * {@link FaultProxy} for such a server.
+     */
     public PgBouncer(int serverPort) throws IOException, InterruptedException {
         Path settings = Files.write(
                 process.file("pgbouncer.ini"),

@@ -133,8 +133,9 @@ public final class PostgresServer implements AutoCloseable {
     }
 
     /**
-     * Returns whether tests with PostgreSQL run, and reports on the build's console if they are skipped. They always
-     * run in the slow tier and where {@code REKNIT_POSTGRES} is {@code required}, as in CI, and fail there without it.
+     * Returns whether the PostgreSQL tests should run, and reports on the build's console if they are skipped. They
+     * always run in the slow tier and when {@code REKNIT_POSTGRES} is {@code required}, as in CI; in those cases they
+     * fail if PostgreSQL is missing.
      */
     public static boolean isExpected() throws InterruptedException {
         try {
@@ -154,7 +155,7 @@ public final class PostgresServer implements AutoCloseable {
         return command;
     }
 
-    /** Starts it again after {@link #kill()}, on the same port. */
+    /** Restarts the server on the same port after {@link #kill()}. */
     public void start() throws IOException, InterruptedException {
         List<String> arguments =
                 new ArrayList<>(List.of("-h", "127.0.0.1", "-p", "" + port, "-k", "", "-c", "fsync=off"));

@@ -64,7 +64,9 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** The servers refuse to run as root. */
+    /**
+     * Launches a command, as an unprivileged user if this JVM runs as root, because the servers refuse to run as root.
+     */
     private Process launch(List<String> command) throws IOException {
         List<String> whole = new ArrayList<>();
         if (isRoot()) {

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state;
 
-/** An object as the weaver leaves it, with a field and a mark; and one keeper for all. */
+/** A hand-written equivalent of a woven object, with one field and a mark. All instances share one keeper. */
 public class Kept implements Marked {
     static final Keeper KEEPER = new Keeper() {
         @Override
@@ -13,7 +13,7 @@ public class Kept implements Marked {
     int field;
     private volatile long mark;
 
-    /** As woven code writes. */
+    /** Writes the field in the same way as woven code. */
     final void write(int value) {
         field = value;
         if (mark < 0) {

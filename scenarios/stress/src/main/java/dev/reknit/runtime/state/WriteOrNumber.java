@@ -9,26 +9,26 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.JZ_Result;
 
 /**
- * An object that is watched from its birth is written while it gets its number, which must not be lost: it would be
- * saved as another one.
+ * Races a write against the numbering of an object that has been tracked since its creation. The number must not be
+ * lost, or the object would be saved as a different object.
  */
 @JCStressTest
 @Outcome(id = "7, true", expect = Expect.ACCEPTABLE, desc = "numbered and told")
 @Outcome(expect = Expect.FORBIDDEN, desc = "the number is lost, or the write")
 @State
 public class WriteOrNumber extends Kept {
-    /** Creates one as a call on a durable object does. */
+    /** Creates the object in the same way as a call on a durable object would. */
     public WriteOrNumber() {
         reknit$mark(KEEPER.unnumbered());
     }
 
-    /** Code outside of scopes. */
+    /** Writes the field, as code outside any scope does. */
     @Actor
     public void write() {
         write(1);
     }
 
-    /** A checkpoint. */
+    /** Assigns the number, as a checkpoint does. */
     @Actor
     public void number() {
         KEEPER.keep(this, 7);

@@ -25,20 +25,20 @@ import org.openjdk.jcstress.infra.results.IIII_Result;
 @Outcome(expect = Expect.FORBIDDEN, desc = "lost")
 @State
 public class WriteOrWatch extends Kept {
-    /** Code outside of scopes. */
+    /** Writes the field, as code outside any scope does. */
     @Actor
     public void write() {
         write(1);
     }
 
-    /** A checkpoint. */
+    /** Starts tracking the object and reads its field, as a checkpoint does. */
     @Actor
     public void watch(IIII_Result result) {
         KEEPER.keep(this, 1);
         result.r1 = field;
     }
 
-    /** The next checkpoint, and a write after it. A result of 1 means that the write was reported. */
+    /** Simulates the next checkpoint, followed by a write. A result of 1 means that the write was reported. */
     @Arbiter
     public void later(IIII_Result result) {
         result.r2 = told ? 1 : 0;

@@ -8,7 +8,10 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZ_Result;
 
-/** A call begins while the thread that watches goes to sleep: it sees the call, or the call wakes it. */
+/**
+ * Races the start of a call against the watchdog thread going to sleep. Either the watchdog sees the call, or the call
+ * wakes the watchdog.
+ */
 @JCStressTest
 @Outcome(id = "true, false", expect = Expect.ACCEPTABLE, desc = "it sees the call")
 @Outcome(id = "false, true", expect = Expect.ACCEPTABLE, desc = "the call wakes it")
@@ -22,19 +25,19 @@ public class EnterOrSleep {
     private final TimeoutWatchdog watch = new TimeoutWatchdog(SLEEPER);
     private long sleepsUntil;
 
-    /** The call. */
+    /** Begins the call. */
     @Actor
     public void call() {
         watch.enter(HOUR, true);
     }
 
-    /** The thread that watches. */
+    /** Scans for calls, as the watchdog thread does before it sleeps. */
     @Actor
     public void watch() {
         sleepsUntil = watch.look();
     }
 
-    /** Whether the thread knows when to wake up, and whether it was woken. */
+    /** Records whether the watchdog has a wake-up time, and whether it was woken. */
     @Arbiter
     public void arbiter(ZZ_Result result) {
         result.r1 = sleepsUntil != Watch.NEVER;

@@ -7,7 +7,9 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.ZZZ_Result;
 
-/** A call ends just as its timeout fires. It must be interrupted before it has ended, or not at all. */
+/**
+ * Races the end of a call against its timeout. The thread must be interrupted before the call has ended, or not at all.
+ */
 @JCStressTest
 @Outcome(id = "true, false, false", expect = Expect.ACCEPTABLE, desc = "ended in time, not interrupted")
 @Outcome(id = "false, false, false", expect = Expect.ACCEPTABLE, desc = "over time, the interrupt came before the end")

@@ -1,6 +1,4 @@
-/**
- * The races of the watch over calls. Start reading at {@link dev.reknit.runtime.time.FireOrLeave}.
- */
+/** Races between calls and the timeout watchdog. Start reading at {@link dev.reknit.runtime.time.FireOrLeave}. */
 @NullMarked
 package dev.reknit.runtime.time;
 

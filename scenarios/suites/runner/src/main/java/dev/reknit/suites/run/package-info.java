@@ -1,6 +1,6 @@
 /**
- * Runs in the JVM that a suite is run in: the tests, and what became of each. Start reading at {@link
- * dev.reknit.suites.run.Runner}.
+ * Code that runs inside the JVM of a test suite, executes the tests and records the result of each. Start reading at
+ * {@link dev.reknit.suites.run.Runner}.
  */
 @NullMarked
 package dev.reknit.suites.run;
