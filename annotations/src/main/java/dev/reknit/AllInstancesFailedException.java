@@ -4,9 +4,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Every instance of a {@link Redundant} field, or the method and every alternate, failed. The last
- * failure is the cause, the earlier ones are suppressed; {@link #failures()} has all of them with the
- * instance that each belongs to. Enclosing policies match their lists, such as {@code retryOn}, against these too.
+ * Thrown when every instance of a {@link Redundant} field has failed, or when a method and all its alternates have
+ * failed. The last failure is the cause, and the earlier failures are suppressed exceptions. {@link #failures()}
+ * returns all failures, each with its instance. Enclosing policies also match their exception lists, such as
+ * {@code retryOn}, against these failures.
  */
 public final class AllInstancesFailedException extends FaultToleranceException implements RetryAfter {
     private static final long serialVersionUID = 1;
@@ -32,7 +33,10 @@ public final class AllInstancesFailedException extends FaultToleranceException i
         }
     }
 
-    /** Each failure in the order of the attempts; unmodifiable; empty when there was no instance or after deserialization. */
+    /**
+     * Each failure in the order of the attempts; unmodifiable; empty when there was no instance or after
+     * deserialization.
+     */
     public List<InstanceFailure> failures() {
         return failures == null ? List.of() : failures;
     }

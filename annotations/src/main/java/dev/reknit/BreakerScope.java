@@ -2,7 +2,7 @@ package dev.reknit;
 
 /**
  * Selects the calls that share one {@link CircuitBreaker}, {@link RateLimit}, {@link Bulkhead} or {@linkplain Locked
- * lock}. With a name, all methods of that name take the place of "the method" below.
+ * lock}. If the policy has a name, "the method" in the descriptions below means all methods whose policy has that name.
  */
 public enum BreakerScope {
     /** All calls of the method on objects of one class. A subclass has its own state. */

@@ -59,9 +59,9 @@ public @interface Bulkhead {
     ChronoUnit maxWaitUnit() default ChronoUnit.MILLIS;
 
     /**
-     * Whether the limit adapts to latency: it stays at {@link #value()} until latency rises, and is then the highest
-     * concurrency at which attempts are not notably slower than without load. While latency is raised, the limit drops
-     * briefly every 30 seconds, to measure the latency without load. Each attempt reads the clock twice.
+     * Whether the limit adapts to latency. The limit stays at {@link #value()} until latency rises. It then becomes the
+     * highest concurrency at which attempts are not notably slower than without load. While latency is raised, the
+     * limit drops briefly every 30 seconds, to measure the latency without load. Each attempt reads the clock twice.
      */
     boolean adaptive() default false;
 

@@ -112,6 +112,9 @@ public @interface Checkpointed {
     /** On a class that logs {@linkplain JournalMode#CALLS calls}: the action when a replayed call diverges. */
     OnDivergence onDivergence() default OnDivergence.LOG;
 
-    /** As {@link #interval()}: sqrt(2 · cost · MTBF), by Young (CACM 1974), with Daly's correction (FGCS 2006). */
+    /**
+     * A value for {@link #interval()} that computes the interval as sqrt(2 · cost · MTBF), following Young (CACM 1974)
+     * with Daly's correction (FGCS 2006).
+     */
     long AUTO = -1;
 }

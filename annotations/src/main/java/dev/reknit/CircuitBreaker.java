@@ -52,7 +52,7 @@ public @interface CircuitBreaker {
     /** The exceptions that count as successes, including subclasses; takes precedence over {@link #failOn()}. */
     Class<? extends Throwable>[] skipOn() default {};
 
-    /** How long it stays open, in {@link #delayUnit()}; 0 or more. With 0 the next call is a trial. */
+    /** How long the breaker stays open, in {@link #delayUnit()}; 0 or more. With 0, the next call is a trial. */
     @InUnit("delayUnit")
     long delay() default 5_000;
 
@@ -82,8 +82,8 @@ public @interface CircuitBreaker {
     ChronoUnit slowCallUnit() default ChronoUnit.MILLIS;
 
     /**
-     * The share of slow calls in the window that opens it; more than 0, at most 1. Calls that are still running count as
-     * the latest.
+     * The ratio of slow calls in the window that opens the breaker; more than 0, at most 1. Calls that are still
+     * running count as the most recent calls.
      */
     double slowCallRatio() default 1.0;
 
@@ -98,8 +98,8 @@ public @interface CircuitBreaker {
     ChronoUnit windowDurationUnit() default ChronoUnit.MILLIS;
 
     /**
-     * The longest time that a trial call holds its slot, in {@link #trialTimeoutUnit()}; 1 or more. After that, another
-     * trial is admitted; the late one counts only if it finishes before the next begins.
+     * The longest time that a trial call holds its slot, in {@link #trialTimeoutUnit()}; 1 or more. After that time,
+     * another trial is admitted. The overdue trial counts only if it finishes before the next trial begins.
      */
     @InUnit("trialTimeoutUnit")
     long trialTimeout() default 60_000;
@@ -130,8 +130,8 @@ public @interface CircuitBreaker {
     double delayFactor() default 1;
 
     /**
-     * The longest open time that {@link #delayFactor()} grows to, in {@link #delayUnit()}; at least {@link #delay()}, or
-     * 0 for ten times that.
+     * The longest open time that {@link #delayFactor()} grows to, in {@link #delayUnit()}; at least {@link #delay()},
+     * or 0 for ten times that.
      */
     @InUnit("delayUnit")
     long maxDelay() default 0;

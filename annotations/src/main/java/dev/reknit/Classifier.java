@@ -22,9 +22,9 @@ public interface Classifier {
     }
 
     /**
-     * Classifies a result that is not null; for an asynchronous method, its value. Runs in every successful call.
+     * Classifies a non-null result; for an asynchronous method, the value of its stage. Runs in every successful call.
      *
-     * @return null if the result is not recognized, which makes it an answer
+     * @return null if the result is not recognized, in which case it is treated as a normal result
      */
     default @Nullable Verdict classifyResult(Object result) {
         return null;
@@ -37,13 +37,17 @@ public interface Classifier {
 
     /**
      * Returns whether an exception shows that the attempt never reached the callee for a reason on the caller's side,
-     * such as a deadline that had already passed. Circuit breakers and pools record nothing for it. Causes are tested too.
+     * such as a deadline that had already passed. Circuit breakers and pools record nothing for it. Causes are tested
+     * too.
      */
     default boolean isLocal(Throwable failure) {
         return false;
     }
 
-    /** Returns false if the method or its arguments show that a call is not idempotent. {@link Idempotent} wins. */
+    /**
+     * Returns false if the method or its arguments show that a call is not idempotent. An {@link Idempotent} annotation
+     * takes precedence.
+     */
     default boolean isIdempotent(Method method, List<@Nullable Object> arguments) {
         return true;
     }

@@ -38,16 +38,20 @@ public @interface Classify {
      */
     String failIf() default "";
 
-    /** As {@link #failIf()}, for whether another attempt may help. By default it may after a failure. */
+    /**
+     * The name of a method, as for {@link #failIf()}, that returns whether another attempt may succeed. By default,
+     * every failure may be retried.
+     */
     String retryIf() default "";
 
     /** Whether the lists of the policies, such as {@code retryOn} and {@code abortOn}, also match causes. */
     boolean causes() default false;
 
     /**
-     * Declares that the client neither follows redirects, nor reconnects or retries by itself. A failure to connect, or
-     * status 408 or 429, then proves that no request was executed, so a call that is not idempotent is repeated after
-     * it. Without this, it proves that only for a client whose settings the runtime can read. Example: {@code connectsOnce = true}.
+     * Declares that the client does not follow redirects, reconnect or retry by itself. A failure to connect, or status
+     * 408 or 429, then proves that no request was executed, so even a call that is not idempotent can be retried.
+     * Without this attribute, such a failure is accepted as proof only if the runtime can read the client's settings.
+     * Example: {@code connectsOnce = true}.
      */
     boolean connectsOnce() default false;
 

@@ -4,16 +4,19 @@ import java.lang.reflect.Method;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A call that failed, as a {@link FallbackHandler} sees it. Immutable, but for the objects in it. */
+/**
+ * A failed call, as passed to a {@link FallbackHandler}. It is immutable, although the objects that it refers to may be
+ * mutable.
+ */
 public interface FailedCall {
     /** The guarded method. */
     Method method();
 
-    /** The object it was called on; null for a static method. */
+    /** Returns the object on which the method was called, or null for a static method. */
     @Nullable
     Object target();
 
-    /** The arguments it was called with; primitives boxed; elements may be null; unmodifiable. */
+    /** Returns the arguments of the call as an unmodifiable list. Primitives are boxed, and elements may be null. */
     List<@Nullable Object> arguments();
 
     /** The failure that the caller would see without the fallback. */

@@ -41,11 +41,13 @@ public @interface Fallback {
     Class<? extends FallbackHandler<?>> value() default None.class;
 
     /**
-     * The name of a method of this class, its superclasses or interfaces; any visibility; static if the guarded method
-     * is. It has the return type and parameters of the guarded method, optionally followed by the failure; or
-     * it takes only the failure. Among overloads with the parameters, the most specific matching failure type wins, and
-     * one without a failure comes last. Overloads that take only the failure follow those. A failure that matches none
-     * reaches the caller.
+     * The name of the fallback method, in this class or one of its supertypes. It may have any visibility, and must be
+     * static if the guarded method is. It has the return type of the guarded method. It takes either the parameters of
+     * the guarded method, optionally followed by the failure, or only the failure.
+     *
+     * <p>Overloads that take the parameters are preferred: first the overload with the most specific matching failure
+     * type, then the overload without a failure parameter. Overloads that take only the failure are considered last. A
+     * failure that matches no overload reaches the caller.
      */
     String fallbackMethod() default "";
 

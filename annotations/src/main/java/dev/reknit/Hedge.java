@@ -64,17 +64,17 @@ public @interface Hedge {
     double budgetFloor() default 10;
 
     /**
-     * How the slower attempt of a blocking method ends. With {@link TimeoutMode#INTERRUPT}, the first attempt runs on the
-     * caller's thread. With the other modes, both run on other threads, and the call returns with the first result. Use
-     * {@link TimeoutMode#ABANDON} for clients whose reads ignore interrupts. {@link TimeoutMode#DETACH} neither
+     * How the slower attempt of a blocking method ends. With {@link TimeoutMode#INTERRUPT}, the first attempt runs on
+     * the caller's thread. With the other modes, both run on other threads, and the call returns with the first result.
+     * Use {@link TimeoutMode#ABANDON} for clients whose reads ignore interrupts. {@link TimeoutMode#DETACH} neither
      * interrupts the slower attempt nor cancels its stage.
      */
     TimeoutMode mode() default TimeoutMode.INTERRUPT;
 
     /**
-     * The executor for attempts that leave the caller's thread: a bean of this class, or else one instance that Reknit
-     * creates by the constructor without parameters. The default stands for Reknit's own threads. If the executor
-     * rejects the second attempt, the first goes on alone.
+     * The executor for attempts that run outside the caller's thread. Reknit uses a bean of the given class, or else
+     * creates one instance with the no-argument constructor. The default selects Reknit's own threads. If the executor
+     * rejects the second attempt, the first attempt continues alone.
      */
     Class<? extends Executor> executor() default Executor.class;
 }

@@ -11,7 +11,7 @@ public final class LockTimeoutException extends FaultToleranceException {
     /**
      * Creates the exception.
      *
-     * @param message who waited for whom, and what to do about it
+     * @param message names the waiting call and the lock holder, and suggests a remedy
      */
     public LockTimeoutException(String message) {
         super("Atomic", message, null);

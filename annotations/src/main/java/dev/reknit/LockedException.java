@@ -3,8 +3,8 @@ package dev.reknit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Locked} method did not get its lock, and was not called; or it lost the lock, or the leadership of
- * {@link LeaderOnly}, while it ran. The message says which.
+ * Thrown when a {@link Locked} method could not acquire its lock and was not called, or when a running method lost its
+ * lock or its {@link LeaderOnly} leadership. The message says which case occurred.
  */
 public final class LockedException extends FaultToleranceException {
     private static final long serialVersionUID = 1;

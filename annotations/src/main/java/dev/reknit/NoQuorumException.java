@@ -12,7 +12,7 @@ public final class NoQuorumException extends FaultToleranceException {
     /**
      * Creates the exception.
      *
-     * @param message the call, the machines that take part, and what to do
+     * @param message names the call and the participating members, and suggests a remedy
      * @param cause the cause, or null
      */
     public NoQuorumException(String message, @Nullable Throwable cause) {

@@ -3,9 +3,10 @@ package dev.reknit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call got no answer in time, and may or may not take effect. {@link Retry} does not repeat it, since it could then
- * take effect twice. A {@link Journaled} call on a {@link Replicated} object throws it. For an {@link Atomic} call whose
- * database did not answer the commit, it is among the causes of the exception.
+ * Thrown when a call got no answer in time, and may or may not take effect. {@link Retry} does not repeat the call,
+ * since it could then take effect twice. A {@link Journaled} call on a {@link Replicated} object throws this exception
+ * directly. If the database of an {@link Atomic} call did not answer the commit, this exception is among the causes of
+ * the exception that is thrown.
  */
 public final class OutcomeUnknownException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
@@ -48,9 +49,9 @@ public final class OutcomeUnknownException extends FaultToleranceException {
     }
 
     /**
-     * Returns whether the receiver deduplicates the attempts of the {@link Retry} on the method that threw this. Only
-     * then may its {@link Timeout} replace this exception, and so cause another attempt. A new call of the method is
-     * never deduplicated.
+     * Returns whether the receiver deduplicates the attempts that {@link Retry} makes of the method that threw this
+     * exception. Only in that case may the method's {@link Timeout} replace this exception and thereby cause another
+     * attempt. A new call of the method is never deduplicated.
      */
     public boolean isRetrySafe() {
         return retrySafe;

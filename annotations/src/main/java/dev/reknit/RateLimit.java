@@ -59,8 +59,9 @@ public @interface RateLimit {
 
     /**
      * The longest wait for a permit, in {@link #maxWaitUnit()}; 0 or more, 0 for no waiting. Calls are served in the
-     * order of arrival, and one that cannot get a permit in time, or before its caller's deadline, is rejected without
-     * waiting. A method that returns a stage waits without a thread. An interrupt rejects the call and keeps the flag.
+     * order of arrival. A call that cannot get a permit within this time, or before its caller's deadline, is rejected
+     * without waiting. A method that returns a stage waits without blocking a thread. If a waiting thread is
+     * interrupted, the call is rejected and the interrupt flag stays set.
      */
     @InUnit("maxWaitUnit")
     long maxWait() default 0;
@@ -79,8 +80,8 @@ public @interface RateLimit {
     BreakerScope scope() default BreakerScope.METHOD;
 
     /**
-     * The most keys or objects that may have used permits at a time; 1 or more. A key is dropped only after its permits
-     * are replenished. Beyond this number, calls with new keys are rejected.
+     * The maximum number of keys or objects whose used permits are tracked at one time; 1 or more. A key is dropped
+     * only after its permits are replenished. Beyond this number, calls with new keys are rejected.
      */
     int maxKeys() default 100_000;
 
@@ -101,9 +102,10 @@ public @interface RateLimit {
     int permits() default 1;
 
     /**
-     * The index, from 0, of a parameter that multiplies {@link #permits()}; -1 for none. It is an {@code int} or
-     * {@code long}, boxed or not, or an array, collection or map, whose size counts. Null and values below 1 count as 1.
-     * A call that needs more permits than {@link #value()} throws {@link RefusedCallException}. Each call allocates.
+     * The zero-based index of a parameter that multiplies {@link #permits()}; -1 for none. The parameter is an
+     * {@code int} or {@code long}, boxed or not, or an array, collection or map, whose size is used. Null and values
+     * below 1 count as 1. A call that needs more permits than {@link #value()} throws {@link RefusedCallException}.
+     * With this attribute, each call allocates memory.
      */
     int permitsParameter() default -1;
 

@@ -96,7 +96,10 @@ public @interface Redundant {
     /** On a field: how many instances one call tries at most; 0 for all. */
     int maxAttempts() default 0;
 
-    /** On a field: the {@linkplain Retry#budget() budget} for all attempts but a call's first; empty for none. */
+    /**
+     * On a field: the {@linkplain Retry#budget() budget} that limits every attempt of a call after the first; empty for
+     * none.
+     */
     String budget() default "";
 
     /** On a field: see {@link Retry#budgetRatio()}. */
@@ -107,31 +110,37 @@ public @interface Redundant {
 
     /**
      * On a field: the name of a method of this class that takes an instance and returns its id as a string. The id
-     * appears in events, meters and exceptions, and determines which {@link Key}s the instance serves. It must be stable
-     * and free of secrets. Example: {@code id = "region"}.
+     * appears in events, meters and exceptions, and determines which {@link Key}s the instance serves. It must be
+     * stable and free of secrets. Example: {@code id = "region"}.
      */
     String id() default "";
 
     /**
-     * On a field: the name of a method of this class that takes an instance and probes it, for interfaces that you cannot
-     * annotate. It returns one of the types listed at {@link Probe}, and may have that annotation for its settings.
+     * On a field: the name of a method of this class that takes an instance and probes it, for interfaces that you
+     * cannot annotate. It returns one of the types listed at {@link Probe}, and may have that annotation for its
+     * settings.
      */
     String probe() default "";
 
     /**
      * On a field with {@link Strategy#FAILOVER}: whether calls return to an earlier instance once it has recovered. If
-     * not, they stay with the current one until that is ejected, down or drained.
+     * false, calls stay with the current instance until that instance is ejected, down or drained.
      */
     boolean failBack() default true;
 
     /** On a field: the number of consecutive failures that ejects an instance; 0 for never. */
     int ejectAfter() default 5;
 
-    /** On a field: how long the first ejection lasts, in {@link #ejectionTimeUnit()}; the n-th in succession lasts n times as long. 1 or more. */
+    /**
+     * On a field: how long the first ejection lasts, in {@link #ejectionTimeUnit()}; the n-th in succession lasts n
+     * times as long. 1 or more.
+     */
     @InUnit("ejectionTimeUnit")
     long ejectionTime() default 30_000;
 
-    /** On a field: how long an ejection lasts at most, in {@link #ejectionTimeUnit()}; at least {@link #ejectionTime()}. */
+    /**
+     * On a field: how long an ejection lasts at most, in {@link #ejectionTimeUnit()}; at least {@link #ejectionTime()}.
+     */
     @InUnit("ejectionTimeUnit")
     long maxEjectionTime() default 300_000;
 
@@ -139,8 +148,9 @@ public @interface Redundant {
     ChronoUnit ejectionTimeUnit() default ChronoUnit.MILLIS;
 
     /**
-     * On a field: the share of the instances, in percent from 0 to 100, that may be ejected at once;
-     * rounded down. A failing instance beyond it is tried after the healthy ones, but before the ejected ones.
+     * On a field: the maximum share of the instances that may be ejected at once, in percent from 0 to 100; rounded
+     * down. A failing instance that cannot be ejected because of this limit is tried after the healthy instances, but
+     * before the ejected instances.
      */
     int maxEjectedPercent() default 50;
 
@@ -173,9 +183,9 @@ public @interface Redundant {
     int outlierCalls() default 100;
 
     /**
-     * On a field: the name of a method of this class that takes an instance and returns its weight, a number of 0 or more;
-     * empty if all weigh the same. An instance of twice the weight gets twice the calls, or has two votes. One of weight
-     * 0 gets calls only when no other is left.
+     * On a field: the name of a method of this class that takes an instance and returns its weight, a number of 0 or
+     * more; empty if all weigh the same. An instance of twice the weight gets twice the calls, or has two votes. One of
+     * weight 0 gets calls only when no other is left.
      */
     String weight() default "";
 
@@ -202,15 +212,18 @@ public @interface Redundant {
     ChronoUnit delayUnit() default ChronoUnit.MILLIS;
 
     /**
-     * On a field with {@link Strategy#VOTE}: the name of a method of this class that takes two results and says whether they agree;
-     * empty to compare them by {@code equals}, and arrays by their elements.
+     * On a field with {@link Strategy#VOTE}: the name of a method of this class that takes two results and says whether
+     * they agree; empty to compare them by {@code equals}, and arrays by their elements.
      */
     String agree() default "";
 
     /** On a field with {@link Strategy#VOTE}: by how much two numbers may differ and still agree; 0 or more. */
     double tolerance() default 0;
 
-    /** On a class: how many replicas each object has, the primary included; 2 to 15, and at least 3 with {@link Strategy#VOTE}. */
+    /**
+     * On a class: how many replicas each object has, the primary included; 2 to 15, and at least 3 with
+     * {@link Strategy#VOTE}.
+     */
     int replicas() default 3;
 
     /** On a class: how the other replicas follow the primary. {@link Strategy#VOTE} needs {@link Standby#HOT}. */

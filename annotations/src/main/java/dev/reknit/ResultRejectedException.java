@@ -2,7 +2,7 @@ package dev.reknit;
 
 import org.jspecify.annotations.Nullable;
 
-/** Stands for a result that {@link Redundant#accept()} rejected, or that {@link Classify} counts as failed. */
+/** Represents a result that {@link Redundant#accept()} rejected, or that {@link Classify} counts as failed. */
 public final class ResultRejectedException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
 
@@ -19,7 +19,7 @@ public final class ResultRejectedException extends FaultToleranceException {
         this.result = result;
     }
 
-    /** The result that was rejected; null if that was null, or after deserialization. */
+    /** Returns the rejected result, or null if the result was null or this exception has been deserialized. */
     public @Nullable Object result() {
         return result;
     }

@@ -7,11 +7,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Records the outcome of a method that a {@link Workflow} calls. A recorded step never runs again; one that a crash
- * interrupts does. An {@link Atomic} or {@link Journaled} step commits with its record, and so acts exactly once.
+ * Records the outcome of a method that a {@link Workflow} calls. A recorded step never runs again, but a step that was
+ * interrupted by a crash does. An {@link Atomic} or {@link Journaled} step commits together with its record, and so
+ * takes effect exactly once.
  *
- * <p>Policies apply inside the step. Outside of a run, or within another step, it is a plain call. An override or
- * implementation of a step or undo method inherits this annotation.
+ * <p>Policies apply inside the step. Outside of a workflow run, or within another step, the method is called like any
+ * other. An override or implementation of a step or undo method inherits this annotation.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -2,10 +2,10 @@ package dev.reknit;
 
 /** Selects the instance of a pool that receives a call. */
 public enum Strategy {
-    /** The first in the order given that is not ejected; the others stand by. */
+    /** Selects the first instance, in the given order, that is not ejected. The other instances are standbys. */
     FAILOVER,
 
-    /** Each in turn. */
+    /** Selects each instance in turn. */
     ROUND_ROBIN,
 
     /**

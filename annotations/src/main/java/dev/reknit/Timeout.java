@@ -54,9 +54,10 @@ public @interface Timeout {
     TimeoutMode mode() default TimeoutMode.INTERRUPT;
 
     /**
-     * The executor for attempts that leave the caller's thread: a bean of this class, or else one instance that Reknit
-     * creates by the constructor without parameters. The default stands for Reknit's own threads. If the executor
-     * rejects an attempt, the call fails with {@link BulkheadException}. Time in its queue counts.
+     * The executor for attempts that run outside the caller's thread. Reknit uses a bean of the given class, or else
+     * creates one instance with the no-argument constructor. The default selects Reknit's own threads. If the executor
+     * rejects an attempt, the call fails with {@link BulkheadException}. Time in the executor's queue counts toward the
+     * timeout.
      */
     Class<? extends Executor> executor() default Executor.class;
 }

@@ -14,10 +14,10 @@ public record Verdict(boolean failure, Repeat repeat, Duration delay) {
     /** A regular answer of a healthy callee, such as HTTP 404. No policy acts on it. */
     public static final Verdict ANSWER = new Verdict(false, Repeat.NEVER, Duration.ZERO);
 
-    /** A failure that may pass, such as a timeout. The call may have been executed. */
+    /** A failure that may be temporary, such as a timeout. The call may have been executed. */
     public static final Verdict TRANSIENT = new Verdict(true, Repeat.IF_IDEMPOTENT, Duration.ZERO);
 
-    /** A failure that another attempt would meet again, such as HTTP 501. */
+    /** A failure that would recur in another attempt, such as HTTP 501. */
     public static final Verdict PERMANENT = new Verdict(true, Repeat.NEVER, Duration.ZERO);
 
     /** A failure that shows that the call was never executed, such as a refused connection. */
@@ -30,11 +30,14 @@ public record Verdict(boolean failure, Repeat repeat, Duration delay) {
     public enum Repeat {
         /** Repeating the call does not help. */
         NEVER,
-        /** Only if the method is declared {@link Idempotent}: the request, such as a POST, usually is not. */
+        /**
+         * The call is repeated only if the method is declared {@link Idempotent}. This applies to requests that are
+         * usually not idempotent, such as a POST.
+         */
         IF_DECLARED_IDEMPOTENT,
         /** Only if the call is {@linkplain Idempotent idempotent}, by its declaration or by default. */
         IF_IDEMPOTENT,
-        /** The call had no effect. */
+        /** The call can always be repeated, because it had no effect. */
         ALWAYS
     }
 

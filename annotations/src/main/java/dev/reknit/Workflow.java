@@ -28,17 +28,21 @@ public @interface Workflow {
     String keep() default "24h";
 
     /**
-     * How long a run is retained that has failed without compensating a step, so that an operator can retry it. If
-     * {@link #keep} is longer, that applies.
+     * How long a run is retained if it failed and left a step uncompensated, so that an operator can retry the run. If
+     * {@link #keep} is longer, it applies instead.
      */
     String keepFailed() default "30d";
 
-    /** Whether a call with the key of a failed run replaces that run. By default, it gets the recorded exception. */
+    /**
+     * Whether a call with the key of a failed run replaces that run. By default, the call throws the recorded
+     * exception.
+     */
     boolean restartFailed() default false;
 
     /**
-     * The maximum number of its runs that one process executes in the background, including those that wait on their
-     * threads; 0 for the default of its store. The others stay queued. Direct calls do not count.
+     * The maximum number of runs of this workflow that one process executes in the background, including runs that
+     * block their threads while waiting; 0 for the default of the store. Further runs stay queued. Direct calls do not
+     * count.
      */
     int concurrency() default 0;
 

@@ -32,7 +32,10 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     private volatile @Nullable Weaver weaver;
     private final ClassScan scan = new ClassScan(this);
 
-    /** Several steps of weaving a class read its superclass in a row, and each read searches all modules of the JDK. */
+    /**
+     * The class file that was read last. It is cached because several consecutive steps of weaving a class read its
+     * superclass, and each read searches all modules of the JDK.
+     */
     private volatile @Nullable ClassFile lastRead;
 
     private record ClassFile(String name, byte[] bytes) {}
@@ -72,8 +75,9 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     }
 
     /**
-     * Any class that the JDK's loaders lack belongs to the system loader. For another loader, it is only known that
-     * classes from the same location are defined by the same loader.
+     * Returns whether this loader defines a supertype of a class. The system loader defines every class that the JDK's
+     * loaders lack. Any other loader is only known to define the supertypes that are in the same location as the
+     * subclass.
      */
     @Override
     public boolean isOwn(String name, String heir) {
@@ -119,9 +123,9 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     }
 
     /**
-     * Returns whether a class or one of its supertypes has an annotation of Reknit that subclasses inherit.
+     * Returns whether a class or one of its supertypes has a Reknit annotation that subclasses inherit.
      *
-     * @param domain that of a subclass, whose location is searched first
+     * @param domain the protection domain of a subclass, whose location is searched first
      */
     boolean passesOnAnnotations(String name, @Nullable ProtectionDomain domain) {
         return index.passesOnAnnotations(name, near(domain));
@@ -132,7 +136,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return new Nearby(this, domain);
     }
 
-    // No lambda: see ReknitAgent.
+    // A record instead of a lambda, because the first use of a lambda slows down start-up.
     private record Nearby(AppLoader to, @Nullable ProtectionDomain domain) implements ClassIndex.ClassFiles {
         @Override
         public byte @Nullable [] read(String name) {
@@ -143,7 +147,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     }
 
     private Place place(URL location) {
-        // A string, because URL.equals may query DNS.
+        // The key is a string, because URL.equals may query DNS.
         String key = location.toString();
         Place known = places.get(key);
         if (known == null) {

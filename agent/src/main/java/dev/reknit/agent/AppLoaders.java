@@ -32,7 +32,10 @@ final class AppLoaders implements LaterClasses.Judge {
         return tracking && options.covers(name);
     }
 
-    /** Returns the weaver without rules and tracking. Only the report shows hints, so without one it skips them. */
+    /**
+     * Returns the weaver that uses no rules and no tracking. Hints appear only in the weave report, so the weaver skips
+     * them if no report is written.
+     */
     Weaver plainWeaver() {
         return options.report() == null ? Weaver.standard().withoutHints() : Weaver.standard();
     }
@@ -61,16 +64,16 @@ final class AppLoaders implements LaterClasses.Judge {
     }
 
     /**
-     * Returns a test of whether a supertype passes on annotations.
+     * Returns a predicate that tests whether a supertype has annotations that subclasses inherit.
      *
-     * @param loader that of the subclass
-     * @param domain that of the subclass, whose location is searched first
+     * @param loader the class loader of the subclass
+     * @param domain the protection domain of the subclass, whose location is searched first
      */
     Predicate<String> parents(ClassLoader loader, @Nullable ProtectionDomain domain) {
         return new Parents(this, loader, domain);
     }
 
-    // No lambda: see ReknitAgent.
+    // A record instead of a lambda, because the first use of a lambda slows down start-up.
     private record Parents(
             AppLoaders known, ClassLoader loader, @Nullable ProtectionDomain domain) implements Predicate<String> {
         @Override

@@ -37,7 +37,7 @@ final class ClassScan {
     /** The prefix of the internal names of the application's classes; null until the main class has loaded. */
     private volatile @Nullable String applicationPackage;
 
-    /** Whether a scan has found a class that owns state, whose subclasses later scans have to find. */
+    /** Whether a scan has found a class that owns state. If so, later scans must look for its subclasses. */
     private volatile boolean foundOwner;
 
     ClassScan(AppLoader loader) {
@@ -65,7 +65,7 @@ final class ClassScan {
             try {
                 scan(List.of(new File(location.toURI())), root, options);
             } catch (URISyntaxException | IllegalArgumentException notAFile) {
-                // Its classes are woven in the order in which they load.
+                // The location is not scanned, so its classes are woven in the order in which they load.
             }
             seen.add(location.getPath());
         }
@@ -136,7 +136,10 @@ final class ClassScan {
         scanned.addAll(locations);
     }
 
-    /** A failure must not escape: the class that is loading would stay unwoven, and the next would repeat the scan. */
+    /**
+     * Surveys the given classes, and catches any failure. Otherwise the class that is being loaded would stay unwoven,
+     * and loading the next class would repeat the scan.
+     */
     private void survey(List<Place> places, List<List<String>> names) {
         try {
             Survey survey = loader.weaver().survey(loader.index());
@@ -144,7 +147,7 @@ final class ClassScan {
                 for (int i = 0; i < places.size(); i++) {
                     for (String name : names.get(i)) {
                         byte[] classFile = places.get(i).read(name);
-                        if (classFile != null) { // A compiler may have removed it.
+                        if (classFile != null) { // A compiler may have deleted the class file in the meantime.
                             survey.add(classFile);
                         }
                     }
@@ -152,7 +155,8 @@ final class ClassScan {
                 survey.finish();
             }
         } catch (RuntimeException | LinkageError | StackOverflowError unreadable) {
-            // The other classes are woven in the order in which they load, and a state class that is early is reported.
+            // The remaining classes are woven in the order in which they load. A state class that loads before its
+            // owner is reported.
         }
     }
 

@@ -52,9 +52,9 @@ final class LoadedClasses {
     }
 
     /**
-     * Weaves the loaded classes, as far as that is possible without new members.
+     * Weaves the loaded classes, as far as that is possible without adding members.
      *
-     * @param from their class loader; null for all
+     * @param from the class loader whose classes are woven; null for all loaders
      */
     void weave(@Nullable ClassLoader from) {
         for (Class<?> each : jvm.getAllLoadedClasses()) {

@@ -35,7 +35,7 @@ record Options(
     private static final String ALLOWED = "log, include, exclude, rules, tracking, report, scan";
     private static final String PROPERTY = "reknit.agent.";
 
-    // Plain loops: see ReknitAgent.
+    // Uses plain loops, because the first use of a stream or lambda slows down start-up.
     static Options parse(@Nullable String arguments, Properties properties) {
         Builder options = new Builder();
         for (String key : new TreeSet<>(properties.stringPropertyNames())) {

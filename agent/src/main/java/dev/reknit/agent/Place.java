@@ -134,7 +134,7 @@ final class Place {
                 jar.close();
             }
         } catch (IOException onlyRead) {
-            // Nothing was written.
+            // Safe to ignore, because the jar was only read.
         }
     }
 

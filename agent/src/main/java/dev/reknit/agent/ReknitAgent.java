@@ -43,7 +43,7 @@ public final class ReknitAgent {
             started = true;
             Startup.start(arguments, jvm, attached);
         } catch (Throwable failure) {
-            // A literal, because the classes of events may be the ones that failed to load.
+            // The message is a literal, because the event classes may be the classes that failed to load.
             System.err.println("reknit: ERROR agent not started, classes are not woven code=AGENT_START_FAILED failure="
                     .concat(failure.toString()));
             failure.printStackTrace();

@@ -35,7 +35,7 @@ final class RuleFiles {
     private final Set<String> matched = ConcurrentHashMap.newKeySet();
 
     /** Reads the files that apply to all classes. */
-    // Plain code: see ReknitAgent.
+    // Avoids lambdas and streams, because their first use slows down start-up.
     RuleFiles(List<Path> named) {
         for (Path each : named) {
             read(each);

@@ -12,8 +12,8 @@ import java.lang.instrument.Instrumentation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles the agent, in the class loader that {@link ReknitAgent} has chosen. Public because that class has another
- * loader.
+ * Assembles the agent in the class loader that {@link ReknitAgent} has chosen. This class is public because
+ * {@code ReknitAgent} has a different class loader.
  */
 public final class Startup {
     /** The system property in which the target JVM reports the result of attaching. */
@@ -29,7 +29,7 @@ public final class Startup {
     }
 
     /** Starts the agent, or reports that it is already running. */
-    // Plain code: see ReknitAgent.
+    // Avoids lambdas and streams, because their first use slows down start-up.
     public static synchronized void start(@Nullable String arguments, Instrumentation jvm, boolean attached) {
         if (installed) {
             System.setProperty(ATTACHED, "the agent is already running in this JVM; nothing changed");
@@ -62,7 +62,8 @@ public final class Startup {
             loaded.weave(null);
             System.setProperty(ATTACHED, String.join("\n", outcome.lines()));
         } else if (before) {
-            loaded.weave(ClassLoader.getSystemClassLoader()); // Another agent has loaded them.
+            loaded.weave(
+                    ClassLoader.getSystemClassLoader()); // Another agent has already loaded classes of the application.
         }
     }
 }

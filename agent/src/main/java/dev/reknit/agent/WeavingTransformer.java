@@ -107,10 +107,13 @@ final class WeavingTransformer implements ClassFileTransformer {
     }
 
     private byte @Nullable [] weavePlatform(@Nullable Module module, String name, boolean loaded, byte[] classFile) {
-        ClassLoader audience = ClassLoader.getSystemClassLoader(); // selects the log
+        ClassLoader audience =
+                ClassLoader.getSystemClassLoader(); // this loader determines which log receives the event
         String refusal = platform.refusal(module);
         if (refusal != null) {
-            String what = module == null ? name.replace('/', '.') : module.getName(); // one line for all its classes
+            String what = module == null
+                    ? name.replace('/', '.')
+                    : module.getName(); // logs one line for all classes of a module
             outcome.refused(audience, what, "left as it was: ".concat(refusal));
             return null;
         }
@@ -144,7 +147,7 @@ final class WeavingTransformer implements ClassFileTransformer {
 
     private static void reportOnStderr(String name) {
         try {
-            // A literal, because loading the classes of events may fail in the same way.
+            // The message is a literal, because loading the event classes may fail in the same way.
             System.err.println("reknit: ERROR weaver failed, class loaded unwoven code=AGENT_WEAVER_FAILED class="
                     .concat(name.replace('/', '.')));
         } catch (Throwable unreported) {

@@ -10,27 +10,27 @@ import java.util.Arrays;
 public final class WeaverMessages {
     private WeaverMessages() {}
 
-    /** A message without inserts. */
+    /** Formats a message without arguments. */
     public static String format(String key) {
         return key;
     }
 
-    /** A message with an insert. */
+    /** Formats a message with one argument. */
     public static String format(String key, Object insert) {
         return text(key, insert);
     }
 
-    /** A message with inserts. */
+    /** Formats a message with two arguments. */
     public static String format(String key, Object insert1, Object insert2) {
         return text(key, insert1, insert2);
     }
 
-    /** A message with inserts. */
+    /** Formats a message with three arguments. */
     public static String format(String key, Object insert1, Object insert2, Object insert3) {
         return text(key, insert1, insert2, insert3);
     }
 
-    /** A message with inserts. */
+    /** Formats a message with four arguments. */
     public static String format(String key, Object insert1, Object insert2, Object insert3, Object insert4) {
         return text(key, insert1, insert2, insert3, insert4);
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * compatibility check needs neither published artifacts nor the git history.
  */
 public final class Baseline {
-    /** The same signatures give the same jar. */
+    /** A fixed timestamp, so that the same signatures always produce the same jar. */
     private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
     private final Map<String, ClassReader> classes = new HashMap<>();
@@ -32,7 +32,7 @@ public final class Baseline {
 
     private Baseline() {}
 
-    /** Takes the list of types, the jar with their classes, and the jar to write. */
+    /** Writes the baseline. The arguments are the list of types, the jar with their classes, and the jar to write. */
     public static void main(String[] arguments) throws IOException {
         SupportedTypes supported = SupportedTypes.read(Path.of(arguments[0]));
         Baseline baseline = new Baseline();
@@ -65,7 +65,7 @@ public final class Baseline {
         }
     }
 
-    /** A public type inherits the public members of a package-private supertype. */
+    /** Adds a supertype if it is package-private, because a public type inherits its public members. */
     private void addIfPackagePrivate(String supertype) {
         ClassReader type = classes.get(supertype);
         if (type != null && !isAccessible(type.getAccess())) {

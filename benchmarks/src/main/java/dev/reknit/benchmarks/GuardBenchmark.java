@@ -11,8 +11,8 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
 /**
- * A call through a guard whose first attempt succeeds: with a policy that is idle in that case, and with one that has
- * work to do.
+ * Measures a guarded call whose first attempt succeeds. It compares a policy that is idle in that case with a policy
+ * that has work to do.
  */
 public class GuardBenchmark extends SiteBenchmark {
     @Param({"Plain", "Retry", "RetryTimed"})

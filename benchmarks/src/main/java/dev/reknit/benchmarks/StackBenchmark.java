@@ -6,7 +6,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
-/** A call through retry, breaker and bulkhead, of which none has anything to do. */
+/** Measures a successful call through a retry, a breaker and a bulkhead, none of which has to intervene. */
 public class StackBenchmark extends SiteBenchmark {
     @Param({"Plain", "Reknit", "ReknitAspectJ", "Guard", "Resilience4j", "Failsafe", "SmallRye"})
     public String by = "";

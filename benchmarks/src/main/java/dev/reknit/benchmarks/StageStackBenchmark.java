@@ -6,7 +6,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
-/** As {@link StackBenchmark}, of a method that returns a complete stage. */
+/** Like {@link StackBenchmark}, but for a method that returns a completed stage. */
 public class StageStackBenchmark extends SiteBenchmark {
     @Param({"Unguarded", "Reknit", "Resilience4j", "Failsafe", "SmallRye"})
     public String by = "";

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.openjdk.jmh.annotations.Benchmark;
 
-/** A map is written to a file, and read from it. */
+/** Measures writing a map to a file and reading it back. */
 public abstract class StoreMapBenchmark extends StoreBenchmark {
     /** Set by {@link #fill}, like the next field. */
     @SuppressWarnings("NullAway.Init")

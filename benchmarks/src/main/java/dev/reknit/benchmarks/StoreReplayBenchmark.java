@@ -3,7 +3,7 @@ package dev.reknit.benchmarks;
 import java.io.IOException;
 import org.openjdk.jmh.annotations.Param;
 
-/** Journals of all sizes but the largest. */
+/** Measures the replay of journals of all sizes except the largest. */
 public class StoreReplayBenchmark extends StoreReplayedBenchmark {
     @Param({"Reknit", "RocksDB", "MVStore", "SQLite"})
     public String by = "";

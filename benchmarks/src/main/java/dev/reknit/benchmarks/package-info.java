@@ -1,6 +1,7 @@
 /**
- * Woven calls against calls by hand and against other libraries. Start reading at {@link
- * dev.reknit.benchmarks.RetryBenchmark}; {@link dev.reknit.benchmarks.report.Report} makes the page of figures.
+ * Benchmarks that compare woven calls with hand-written code and with other libraries. Start reading at
+ * {@link dev.reknit.benchmarks.RetryBenchmark}; {@link dev.reknit.benchmarks.report.Report} generates the page of
+ * results.
  */
 @NullMarked
 package dev.reknit.benchmarks;

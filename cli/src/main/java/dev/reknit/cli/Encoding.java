@@ -45,7 +45,10 @@ public final class Encoding {
         }
     }
 
-    /** A question mark may stand for a letter that was lost. */
+    /**
+     * Returns whether an argument is certainly ASCII. A question mark may replace a character that the JVM could not
+     * decode.
+     */
     private static boolean isAscii(String argument) {
         return argument.chars().allMatch(each -> each < 0x80 && each != '?');
     }

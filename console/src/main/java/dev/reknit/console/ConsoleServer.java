@@ -20,7 +20,10 @@ public final class ConsoleServer implements AutoCloseable {
     /** Stored states may be long linked lists, which are read recursively. */
     private static final long STACK_BYTES = 256L << 20;
 
-    /** Without a policy for trusted types, the browser lets no script turn a string into markup. */
+    /**
+     * The headers of every response. They allow no Trusted Types policy, so the browser prevents all scripts from
+     * turning a string into markup.
+     */
     private static final Map<String, String> HEADERS = Map.of(
             "Content-Security-Policy",
                     "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"

@@ -23,7 +23,7 @@ public final class Secrets {
             + "|(?:api|access|private|signing|encryption)[-_. ]?key)";
     private static final Pattern NAME = Pattern.compile("(?i)" + NAMES);
 
-    /** Ends at white space, or with the JSON string that holds it. */
+    /** Matches a URL, which ends at white space or at the end of the JSON string that contains it. */
     private static final Pattern URL = Pattern.compile("(?i)(?:(?:https?)?://|jdbc:)\\S+?(?=\\\\*[\"'][,}\\]]|\\s|$)");
 
     /** The value of these headers has several words, and extends to the end of the line. */
@@ -34,7 +34,7 @@ public final class Secrets {
             "|",
             "\".*?(?:(?<!\\\\)\"|$)",
             "'[^']*'?",
-            "\\\\+\"[^\"]*\\S*", // A string of JSON that is itself in a string.
+            "\\\\+\"[^\"]*\\S*", // A JSON string that is nested in another string.
             "\\[[^\\]]*\\S*",
             "\\{[^}]*\\S*",
             "\\*{3}(?=[@&;])", // Already masked in a URL.

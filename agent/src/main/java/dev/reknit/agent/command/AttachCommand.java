@@ -36,7 +36,7 @@ final class AttachCommand implements Callable<Integer> {
     private String options = "";
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set before the call
+    @SuppressWarnings("NullAway.Init") // picocli sets the field before it runs the command
     private CommandSpec spec;
 
     private AttachCommand() {}

@@ -33,7 +33,7 @@ final class Classes implements AutoCloseable {
     /**
      * Opens folders and jars.
      *
-     * @throws IOException if one is neither, or cannot be read; none stays open
+     * @throws IOException if a path is neither a folder nor a jar, or cannot be read; all jars are then closed
      */
     static Classes in(List<Path> paths) throws IOException {
         Classes classes = new Classes();
@@ -106,7 +106,7 @@ final class Classes implements AutoCloseable {
         return found;
     }
 
-    /** Finds these classes, the JDK's and Reknit's. */
+    /** Returns an index of these classes and of the classes of the JDK and of Reknit. */
     ClassIndex index() {
         return new ClassIndex(this::read);
     }

@@ -44,7 +44,7 @@ final class ReportCommand implements Callable<Integer> {
     private List<Path> rules = List.of();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set before the call
+    @SuppressWarnings("NullAway.Init") // picocli sets the field before it runs the command
     private CommandSpec spec;
 
     private ReportCommand() {}

@@ -30,13 +30,13 @@ import java.util.function.Consumer;
 public final class SelfAttach implements Consumer<List<Path>> {
     private static final long TIMEOUT_SECONDS = 120;
 
-    /** These would start the application's debugger and agents in the child too. */
+    /** Environment variables that would start the application's debugger and agents in the child process too. */
     private static final List<String> INHERITED = List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
     /** The folders and jars that have been examined. Guarded by the class. */
     private static final Set<Path> EXAMINED = new LinkedHashSet<>();
 
-    /** For {@link MissingWeaving#attachAgent}. */
+    /** Creates an instance. Called reflectively by {@link MissingWeaving#attachAgent}. */
     public SelfAttach() {}
 
     /** Examines the given folders and jars, and the folders of the class path. A failure is reported on stderr. */
@@ -56,7 +56,10 @@ public final class SelfAttach implements Consumer<List<Path>> {
         }
     }
 
-    /** Asks the class loader, because an IDE may hide a long class path in the manifest of a jar. */
+    /**
+     * Returns the given locations and the folders of the class path. The folders are obtained from the class loader,
+     * because an IDE may hide a long class path in the manifest of a jar.
+     */
     private static List<Path> locations(List<Path> given) throws IOException {
         List<Path> found = new ArrayList<>(given);
         for (URL each : Collections.list(ClassLoader.getSystemResources(""))) {
@@ -76,7 +79,10 @@ public final class SelfAttach implements Consumer<List<Path>> {
         }
     }
 
-    /** A durable class has errors here, because this weaver tracks no changes. */
+    /**
+     * Returns whether a class still needs weaving. Errors count too, because this weaver does not track changes and
+     * therefore reports errors for a durable class.
+     */
     private static boolean isUnwoven(Weaving weaving) {
         return !weaving.alreadyWoven()
                 && (weaving.classFile() != null

@@ -13,9 +13,9 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes each event to the log of its class loader. An event without one, such as a change of the configuration, goes
- * to the logs of all loaders that have had events. A log lives as long as a class that used it, and does not retain its
- * class loader.
+ * Writes each event to the log of its class loader. An event that has no class loader, such as a configuration change,
+ * goes to the logs of all loaders that have had events. A log lives as long as a class that used it, and does not
+ * retain its class loader.
  */
 public final class ApplicationLog implements Listener {
     private final Map<ClassLoader, WeakReference<LoaderLog>> byLoader = new WeakHashMap<>();
@@ -36,7 +36,8 @@ public final class ApplicationLog implements Listener {
 
     /** Subscribes to the runtime's events, unless the runtime sees SLF4J itself. */
     public synchronized void listen() {
-        // The runtime's fallback without SLF4J. This class finds the application's SLF4J instead.
+        // Removes the listener that the runtime uses when it cannot see SLF4J. This class writes to the application's
+        // SLF4J instead.
         Environment.system().remove(ErrorStream.INSTANCE);
         if (listens || isOff()) {
             return;
@@ -60,7 +61,7 @@ public final class ApplicationLog implements Listener {
         of(event).forEach(log -> log.on(event));
     }
 
-    /** Returns whether an event goes to SLF4J, without initializing it. */
+    /** Returns whether an event goes to SLF4J. Does not initialize SLF4J. */
     boolean reachesSlf4j(Event event) {
         return of(event).stream().anyMatch(LoaderLog::seesSlf4j);
     }

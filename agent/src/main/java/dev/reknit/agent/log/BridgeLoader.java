@@ -21,10 +21,10 @@ final class BridgeLoader extends ClassLoader {
     }
 
     /**
-     * A sink that writes to the SLF4J that a class loader sees.
+     * Returns a sink that writes to the SLF4J that a class loader sees.
      *
-     * @throws ReflectiveOperationException if there is none
-     * @throws LinkageError if it is older than SLF4J 1.7
+     * @throws ReflectiveOperationException if the loader sees no SLF4J
+     * @throws LinkageError if the SLF4J version is older than 1.7
      */
     static Sink sink(ClassLoader application) throws ReflectiveOperationException {
         return (Sink) new BridgeLoader(application)

@@ -3,7 +3,10 @@ package dev.reknit.agent.log;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Slf4jListener;
 
-/** Writes to an application's SLF4J. {@link BridgeLoader} defines this class again for each loader that has one. */
+/**
+ * Writes to an application's SLF4J. {@link BridgeLoader} defines a copy of this class for each class loader that sees
+ * SLF4J.
+ */
 public final class Slf4jSink implements Sink {
     private final Slf4jListener lines = new Slf4jListener();
 

@@ -24,7 +24,10 @@ public final class WeaveLog {
     private static final long GLANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long SHUTDOWN_MILLIS = 2_000;
 
-    /** Does not limit warnings: each is queued once, and a flood of woven classes must not displace it. */
+    /**
+     * The maximum number of queued events. The limit does not apply to warnings: each warning is queued only once, and
+     * must not be displaced by a flood of events about woven classes.
+     */
     private static final int MAX_QUEUED = 10_000;
 
     private final ApplicationLog log;
@@ -50,12 +53,12 @@ public final class WeaveLog {
         }
     }
 
-    /** Queues that a class was woven. */
+    /** Queues an event that reports a woven class. */
     public void woven(ClassLoader loader, String className, int methods) {
         post(new Event.ClassWoven(loader, className, methods));
     }
 
-    /** Queues that a class or member was not woven, once for each reason. */
+    /** Queues an event that reports a class or member that was not woven. Each reason is reported once. */
     public void refused(ClassLoader loader, String className, String reason) {
         if (refused.add(new Event.ClassRefused(null, className, reason))) {
             post(new Event.ClassRefused(loader, className, reason));
@@ -69,7 +72,9 @@ public final class WeaveLog {
         }
     }
 
-    /** Queues that a rule has no effect, on a member or at all; once for each reason. */
+    /**
+     * Queues an event that reports a rule without effect, either on one member or at all. Each reason is reported once.
+     */
     public void ruleWithoutEffect(@Nullable ClassLoader loader, String rule, String reason) {
         Event event = new Event.RuleWithoutEffect(loader, rule, reason);
         if (refused.add(new Event.RuleWithoutEffect(null, rule, reason))) {
@@ -132,7 +137,10 @@ public final class WeaveLog {
             while (!isDue(next)) {
                 LockSupport.parkNanos(GLANCE_NANOS);
             }
-            var unused = Thread.interrupted(); // set by end(); the log must not see it
+            var unused =
+                    Thread
+                            .interrupted(); // clears the interrupt flag that end() has set, so that logging is not
+                                            // interrupted
             if (slf4jUsed || isWarning(next.event()) || !ending) {
                 Environment.system().publish(next.event());
             }

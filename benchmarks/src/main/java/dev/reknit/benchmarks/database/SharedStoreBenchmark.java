@@ -25,9 +25,9 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Compares a shared store with plain rows on a PostgreSQL of this machine. Three instances, each with its own pool and
- * runtime, serve four hot accounts. With routing, each instance has four of its own. The contenders take turns in one
- * process, and a figure is the median of the turns.
+ * Compares a shared store with plain rows on a local PostgreSQL server. Three instances, each with its own pool and
+ * runtime, serve four heavily used accounts. With routing, each instance has four accounts of its own. The contenders
+ * take turns in one process, and each figure is the median of the turns.
  */
 public final class SharedStoreBenchmark {
     private static final int INSTANCES = 3;
@@ -112,7 +112,7 @@ public final class SharedStoreBenchmark {
 
     private SharedStoreBenchmark() {}
 
-    /** Takes the number of turns that are measured. */
+    /** Runs the benchmark. The argument is the number of measured turns. */
     public static void main(String[] arguments) throws Exception {
         int turns = Integer.parseInt(arguments[0]);
         try (PostgresServer server = new PostgresServer("fsync=on")) {
@@ -136,7 +136,7 @@ public final class SharedStoreBenchmark {
         }
     }
 
-    /** Returns pairs of plain rows and objects. */
+    /** Returns the contenders in pairs: one uses plain rows, and the other uses durable objects. */
     private static List<Contender> contenders() {
         List<Contender> all = new ArrayList<>();
         for (boolean routed : List.of(false, true)) {

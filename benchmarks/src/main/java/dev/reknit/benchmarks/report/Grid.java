@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A table with a row for each case and a column for each contender: first the limits that were given, then ours, then others. */
+/**
+ * A table with a row for each case and a column for each contender. The columns of the given limits come first, then
+ * Reknit's, then those of other libraries.
+ */
 final class Grid {
     private final Map<String, Map<String, String>> rows = new LinkedHashMap<>();
     private final List<String> limits;

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 
 /** Formats figures for Markdown tables. */
 final class Markdown {
-    /** The relative spread from which the spread is shown. */
+    /** The smallest relative spread that is shown. */
     private static final double LARGE = 0.25;
 
     private Markdown() {}

@@ -8,7 +8,7 @@ import java.util.Locale;
 /**
  * One row of the report on rollback.
  *
- * @param scopes for writes outside of scopes, where scopes exist
+ * @param scopes in the benchmark of writes outside of scopes, whether and where the process has opened scopes
  */
 record StateCase(String benchmark, String method, String scopes, int entries, int changes) {
     private static final List<String> BENCHMARKS = List.of("Outside", "Scope", "Write", "Commit", "Rollback", "Size");

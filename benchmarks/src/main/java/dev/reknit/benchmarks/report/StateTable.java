@@ -46,7 +46,7 @@ final class StateTable {
         return grid.markdown("time");
     }
 
-    /** By contender and number of entries, the nanoseconds of ten changes and their rollback. */
+    /** Returns the nanoseconds that ten changes and their rollback take, by contender and number of entries. */
     Map<String, SortedMap<Integer, Double>> sizes() {
         Map<String, SortedMap<Integer, Double>> sizes = new LinkedHashMap<>();
         cases.forEach((measured, contenders) -> {

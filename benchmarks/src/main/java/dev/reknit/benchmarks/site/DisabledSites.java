@@ -4,7 +4,7 @@ import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Retry;
 
-/** With policies that are switched off; see {@link dev.reknit.benchmarks.DisabledBenchmark}. */
+/** Methods whose policies are disabled; see {@link dev.reknit.benchmarks.DisabledBenchmark}. */
 public final class DisabledSites {
     private DisabledSites() {}
 

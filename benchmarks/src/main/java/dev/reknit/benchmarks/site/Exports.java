@@ -111,8 +111,8 @@ public final class Exports {
         try {
             StandaloneFaultTolerance.configure(exporting);
         } catch (IllegalStateException tooLate) {
-            // This happens only in the smoke run, where other benchmarks have already created guards. It takes no
-            // figures.
+            // This happens only in the smoke run, where other benchmarks have already created guards. The smoke run
+            // records no measurements.
             threads.shutdown();
         }
     }

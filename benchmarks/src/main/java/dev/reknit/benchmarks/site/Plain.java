@@ -1,6 +1,6 @@
 package dev.reknit.benchmarks.site;
 
-/** Not guarded at all: what the work itself costs. */
+/** An unguarded method, which measures the cost of the work itself. */
 public final class Plain extends Site {
     public Plain(Work work) {
         super(work);

@@ -8,7 +8,7 @@ import io.smallrye.faulttolerance.api.TypedGuard;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
-/** At most two thousand million calls a second, which is more than there are. */
+/** Methods limited to two billion calls per second, a rate that the benchmark never reaches. */
 public final class RateLimitSites {
     private RateLimitSites() {}
 

@@ -9,7 +9,7 @@ import io.github.resilience4j.retry.RetryConfig;
 import io.smallrye.faulttolerance.api.TypedGuard;
 import java.time.temporal.ChronoUnit;
 
-/** Retried at most three times, without waiting; then with another answer. */
+/** Methods that are retried at most three times without delay, and then return a fallback value. */
 public final class RetryFallbackSites {
     private static final String OTHER = "other";
 

@@ -9,7 +9,7 @@ import io.smallrye.faulttolerance.api.TypedGuard;
 import java.time.temporal.ChronoUnit;
 import org.springframework.resilience.annotation.Retryable;
 
-/** Retried at most three times, without waiting. */
+/** Methods that are retried at most three times without delay. */
 public final class RetrySites {
     private RetrySites() {}
 

@@ -21,7 +21,7 @@ public final class Sites {
         return proxied(by, create(constructor(template(policy, by)), work));
     }
 
-    /** Makes sites each of which has a class of its own, equal but for the name to {@link #of}. */
+    /** Creates sites like {@link #of}, but each from its own renamed copy of the site class. */
     public static Site[] distinct(int count, Class<?> policy, String by, Work work) {
         Site[] sites = new Site[count];
         List<Constructor<? extends Site>> fresh = fresh(count, policy, by);
@@ -31,7 +31,10 @@ public final class Sites {
         return sites;
     }
 
-    /** As {@link #distinct}, but the classes are not initialized and nothing of them has run. */
+    /**
+     * Returns the constructors of copies of a site class, as used by {@link #distinct}. The copies are not initialized,
+     * and none of their code has run.
+     */
     public static List<Constructor<? extends Site>> fresh(int count, Class<?> policy, String by) {
         ClassCopier copier = new ClassCopier(template(policy, by));
         List<Constructor<? extends Site>> constructors = new ArrayList<>();
@@ -71,7 +74,7 @@ public final class Sites {
         return by.equals("Spring") ? SpringProxy.around(site) : site;
     }
 
-    /** Does to an object what Spring does to a bean with {@code @EnableResilientMethods}. */
+    /** Wraps an object in a proxy, as Spring does for a bean with {@code @EnableResilientMethods}. */
     private static final class SpringProxy {
         private static final AbstractAdvisingBeanPostProcessor RETRY =
                 onClasses(new RetryAnnotationBeanPostProcessor());

@@ -13,7 +13,10 @@ import io.github.resilience4j.retry.RetryConfig;
 import io.smallrye.faulttolerance.api.TypedGuard;
 import java.time.temporal.ChronoUnit;
 
-/** Retried at most three times, behind a breaker over the last twenty calls, at most ten at a time. */
+/**
+ * Methods with three policies: at most three retries, a breaker over the last twenty calls, and a bulkhead of ten
+ * concurrent calls.
+ */
 public final class StackSites {
     private StackSites() {}
 
@@ -123,7 +126,7 @@ public final class StackSites {
 
     public static final class SmallRye extends Site {
         private static final TypedGuard<String> GUARD = TypedGuard.create(String.class)
-                .withDescription("site") // without which it has no metrics
+                .withDescription("site") // SmallRye records no metrics for a guard without a description
                 .withRetry()
                 .maxRetries(3)
                 .jitter(0, ChronoUnit.MILLIS)

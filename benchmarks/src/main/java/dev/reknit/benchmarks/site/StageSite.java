@@ -12,7 +12,10 @@ public abstract class StageSite extends Site {
     /** The method that is measured. */
     public abstract CompletionStage<String> later(String key);
 
-    /** Measured with the other, so that no contender has to answer before it is done. */
+    /**
+     * Waits for the stage. The wait is part of the measurement, so that a contender may complete the stage
+     * asynchronously.
+     */
     @Override
     public final String get(String key) {
         return later(key).toCompletableFuture().join();

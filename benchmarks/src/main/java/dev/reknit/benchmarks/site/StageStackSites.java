@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** As {@link StackSites}, of stages that are complete already. */
+/** Like {@link StackSites}, but for methods that return completed stages. */
 public final class StageStackSites {
     private StageStackSites() {}
 
@@ -81,7 +81,7 @@ public final class StageStackSites {
         }
     }
 
-    /** Every attempt is begun on a thread of the common pool, as its asynchronous calls are. */
+    /** Failsafe starts every attempt on a thread of the common pool, as it does for all asynchronous calls. */
     public static final class Failsafe extends StageSite {
         private static final FailsafeExecutor<String> POLICIES = dev.failsafe.Failsafe.with(
                 RetryPolicy.<String>builder().withMaxRetries(3).build(),

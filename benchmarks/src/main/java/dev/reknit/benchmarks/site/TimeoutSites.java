@@ -9,7 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Ended after a second. */
+/** Methods with a timeout of one second. */
 public final class TimeoutSites {
     private TimeoutSites() {}
 

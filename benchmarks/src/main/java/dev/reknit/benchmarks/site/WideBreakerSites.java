@@ -5,7 +5,7 @@ import dev.reknit.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.smallrye.faulttolerance.api.TypedGuard;
 
-/** Behind a breaker that opens when half of the last ten thousand calls failed. */
+/** Methods behind a breaker that opens when half of the last ten thousand calls failed. */
 public final class WideBreakerSites {
     private WideBreakerSites() {}
 

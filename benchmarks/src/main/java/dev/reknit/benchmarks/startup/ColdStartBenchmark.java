@@ -29,8 +29,8 @@ public final class ColdStartBenchmark {
     /**
      * One cell of the table.
      *
-     * @param libraries a regular expression that finds the contender's entries of the class path
-     * @param arguments those of {@link FirstUse}
+     * @param libraries a regular expression that matches the contender's class path entries
+     * @param arguments the arguments for {@link FirstUse}
      * @param nanos the result of each round
      */
     public record Case(String use, String by, String libraries, List<String> arguments, List<Long> nanos) {
@@ -39,7 +39,10 @@ public final class ColdStartBenchmark {
         }
     }
 
-    /** Takes the JSON file to write, a directory for the stores, which the first round creates, and the number of rounds. */
+    /**
+     * Runs the benchmark. The arguments are the JSON file to write, a directory for the stores, and the number of
+     * rounds. The first round creates the stores.
+     */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         List<Case> cases = List.of(
                 Case.of(SUCCEEDS, "Reknit", REKNIT, "Reknit", "0"),
@@ -65,7 +68,7 @@ public final class ColdStartBenchmark {
         List<String> command = new ArrayList<>(List.of(java, "-cp", classPath(measured), FirstUse.class.getName()));
         command.addAll(measured.arguments());
         ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
-        // The variables of run.sh would count as configuration.
+        // Reknit would read the environment variables of run.sh as configuration.
         builder.environment().keySet().removeIf(each -> each.startsWith("REKNIT_BENCH_"));
         Process process = builder.redirectError(Redirect.INHERIT).start();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();

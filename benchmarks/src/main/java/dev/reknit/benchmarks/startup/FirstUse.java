@@ -11,13 +11,18 @@ import java.sql.Statement;
 import java.time.Duration;
 import org.slf4j.LoggerFactory;
 
-/** A process that initializes its logging, uses one library for the first time, and prints the nanoseconds of that use. */
+/**
+ * A process that initializes its logging, uses one library for the first time, and prints the nanoseconds of that use.
+ */
 public final class FirstUse {
     private static int failures;
 
     private FirstUse() {}
 
-    /** Takes the contender, and how many attempts of a call fail. Stores are in the working directory. */
+    /**
+     * Runs the process. The arguments are the contender and the number of attempts of a call that fail. Stores are in
+     * the working directory.
+     */
     public static void main(String[] arguments) throws Exception {
         failures = Integer.parseInt(arguments[1]);
         LoggerFactory.getLogger(FirstUse.class).info("started");
@@ -63,7 +68,7 @@ public final class FirstUse {
 
     static final class WithJdbc {
         static void add(String url, String... afterwards) throws SQLException {
-            // Left open, as Reknit's store is: closing is not measured.
+            // The connection stays open, like Reknit's store, because closing is not measured.
             Connection connection = DriverManager.getConnection(url);
             try (Statement statement = connection.createStatement()) {
                 statement.execute("CREATE TABLE IF NOT EXISTS counters AS SELECT 'visits' AS name, 0 AS total");

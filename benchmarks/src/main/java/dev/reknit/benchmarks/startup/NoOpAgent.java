@@ -3,7 +3,7 @@ package dev.reknit.benchmarks.startup;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 
-/** The least that an agent can do: it is shown every class and changes none. */
+/** A minimal agent, whose transformer receives every class and changes none. */
 public final class NoOpAgent {
     private NoOpAgent() {}
 

@@ -7,7 +7,7 @@ import org.aspectj.lang.annotation.Aspect;
 /** An aspect whose around advice on annotated methods only proceeds. */
 @Aspect
 public final class NoOpAspect {
-    /** For AspectJ. */
+    /** Creates the aspect. Called by AspectJ. */
     public NoOpAspect() {}
 
     /** Makes the call. */

@@ -48,7 +48,7 @@ final class StartupJars {
             for (int i = 0; i < classes; i++) {
                 // The annotated classes are spread evenly.
                 boolean chosen = (long) i * annotated / classes != (long) (i + 1) * annotated / classes;
-                // Of ten classes, nine extend the first.
+                // In each group of ten classes, the other nine extend the first.
                 int parent = i - i % FAMILY;
                 put(jar, name(i) + ".class", service(template, name(i), parent == i ? null : name(parent), chosen));
             }
@@ -61,7 +61,8 @@ final class StartupJars {
     }
 
     private static byte[] service(byte[] template, String name, @Nullable String parent, boolean annotated) {
-        // The writer gets no reader, since it would then copy unused constants, including Reknit's name.
+        // The ClassWriter is created without a ClassReader, because it would otherwise copy unused constants, including
+        // Reknit's name.
         ClassWriter writer = new ClassWriter(0);
         ClassVisitor visitor = annotated ? new Annotating(writer) : writer;
         visitor = parent == null ? visitor : new Extending(visitor, parent);

@@ -1,6 +1,6 @@
 package dev.reknit.benchmarks.state;
 
-/** Remembers the balance, and sets it back. */
+/** A hand-written rollback, which saves the balance and restores it on failure. */
 final class ByHandAccount implements Account {
     private String owner = "somebody";
     private long balance;
@@ -24,7 +24,7 @@ final class ByHandAccount implements Account {
         try {
             setAndFail(newBalance);
         } catch (Rejected expected) {
-            // Everything is as before.
+            // The change has been rolled back.
         }
     }
 

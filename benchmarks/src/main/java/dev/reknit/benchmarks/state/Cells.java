@@ -19,7 +19,7 @@ public interface Cells {
     /** Writes {@link #COUNT} elements of an array. */
     void fill(long value);
 
-    /** {@link #setEach} in a scope of its own, so that each write is the object's first. */
+    /** Calls {@link #setEach} in a new scope, so that each write is the first write to its object in that scope. */
     void setEachInScope(long value);
 
     /** In a scope of its own, writes one field {@link #COUNT} times. */

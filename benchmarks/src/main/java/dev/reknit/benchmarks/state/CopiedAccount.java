@@ -21,7 +21,7 @@ final class CopiedAccount implements Account {
         try {
             change(balance, true);
         } catch (Rejected expected) {
-            // Everything is as before.
+            // The change has been rolled back.
         }
     }
 

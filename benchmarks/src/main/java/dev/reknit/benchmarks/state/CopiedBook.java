@@ -25,7 +25,7 @@ final class CopiedBook implements Book {
         try {
             change(ids, amount, true);
         } catch (Rejected expected) {
-            // Everything is as before.
+            // The changes have been rolled back.
         }
     }
 

@@ -26,7 +26,7 @@ interface Copier {
         };
     }
 
-    /** Copies object by object, without bytes. */
+    /** Copies each object directly, without serializing it. */
     final class Kryo implements Copier {
         private final com.esotericsoftware.kryo.Kryo kryo = new com.esotericsoftware.kryo.Kryo();
 
@@ -44,7 +44,7 @@ interface Copier {
         }
     }
 
-    /** Copies object by object, without bytes, by code that is generated for each class. */
+    /** Copies each object directly, without serializing it, using code that is generated for each class. */
     final class Fory implements Copier {
         private final org.apache.fory.Fory fory =
                 org.apache.fory.Fory.builder().requireClassRegistration(true).build();

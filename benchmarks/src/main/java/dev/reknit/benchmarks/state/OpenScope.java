@@ -2,7 +2,7 @@ package dev.reknit.benchmarks.state;
 
 import java.util.concurrent.CountDownLatch;
 
-/** A scope that another thread has open until it is closed. */
+/** A scope that another thread keeps open until this object is closed. */
 public final class OpenScope implements AutoCloseable {
     private final CountDownLatch opened = new CountDownLatch(1);
     private final Thread thread = new Thread(() -> new ScopeHolder().hold(opened), "scope");

@@ -1,6 +1,6 @@
 package dev.reknit.benchmarks.state;
 
-/** Not woven. */
+/** The cells of the benchmark as a class that is not woven. */
 final class PlainCells implements Cells {
     private static volatile boolean over;
 

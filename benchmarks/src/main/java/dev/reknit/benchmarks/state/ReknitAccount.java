@@ -17,7 +17,7 @@ final class ReknitAccount implements Account {
         try {
             setAndFail(newBalance);
         } catch (Rejected expected) {
-            // Everything is as before.
+            // The change has been rolled back.
         }
     }
 

@@ -44,7 +44,7 @@ final class ReknitBook implements Book {
         return String.valueOf(orders.get(id));
     }
 
-    /** A copy of the other contenders' class, which would be woven if it were used here. */
+    /** A copy of the class that the other contenders use. The original would be woven if it were used here. */
     private static final class Order {
         private final long id;
         private long amount;

@@ -58,7 +58,7 @@ public interface Archive {
         }
     }
 
-    /** Makes an array of bytes, which is written at once. */
+    /** Serializes the map to a byte array, and writes the array in one operation. */
     final class Fory implements Archive {
         private final org.apache.fory.Fory fory = Libraries.fory();
 

@@ -37,7 +37,7 @@ final class ByHandArchive implements Archive {
                 some[count++] = each.next();
             }
             int last = count;
-            // Called again with more room if there was too little.
+            // The callback is called again with a larger buffer if the buffer was too small.
             output.add(TYPE, buffer -> put(some, last, buffer));
         }
     }

@@ -7,8 +7,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The disk operations of an incremental checkpoint, and nothing else: an fsync of the earlier calls in the journal, of
- * a file and its name, and of its journal entry. The remaining time of a checkpoint is Reknit's overhead.
+ * Performs only the disk operations of an incremental checkpoint. It fsyncs the earlier calls in the journal, the
+ * checkpoint file and its directory entry, and the checkpoint's journal entry. Any additional time that a real
+ * checkpoint takes is Reknit's overhead.
  */
 final class CheckpointByHand implements AutoCloseable {
     private static final int ENTRY_BYTES = 56;

@@ -1,6 +1,6 @@
 package dev.reknit.benchmarks.store;
 
-/** A value of the map of a {@link Warehouse}: the fields of a {@link Parcel}, and woven. */
+/** A value in the map of a {@link Warehouse}. It has the same fields as a {@link Parcel}, but is woven. */
 final class Crate {
     private final long id;
     private final String receiver;

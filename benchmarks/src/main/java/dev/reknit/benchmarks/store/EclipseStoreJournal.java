@@ -20,7 +20,7 @@ final class EclipseStoreJournal implements Journal {
     /** The lock is fair; otherwise most threads would starve for a whole iteration. */
     private final Lock turn = new ReentrantLock(true);
 
-    /** One record, and where the next one is. */
+    /** One record, with a reference to the next link. */
     static final class Link {
         final byte[] record;
 

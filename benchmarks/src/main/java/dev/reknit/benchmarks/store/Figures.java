@@ -29,7 +29,7 @@ final class Figures {
         nanos.computeIfAbsent(new Key(by, method), any -> new ArrayList<>()).add(took);
     }
 
-    /** Writes them as JSON, and prints them. */
+    /** Writes the results to a file as JSON, and prints them. */
     void write(Path file) throws IOException {
         List<Map<String, Object>> all = new ArrayList<>();
         nanos.forEach((key, each) -> all.add(Map.of(

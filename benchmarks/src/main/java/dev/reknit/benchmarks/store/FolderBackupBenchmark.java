@@ -16,9 +16,11 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * {@code FolderBackupBenchmark REKNIT_JAR ROUNDS FOLDER...}: a first backup and an incremental one of a copy of some folders, by {@code reknit}, restic and
- * borg, each a process with its defaults, and encrypted, since restic always is. Before the second, one file in a hundred gets some bytes in its middle, and so does the
- * largest. Files are in memory; making a repository is not timed. Then 4,000 small files are restored. Prints medians.
+ * {@code FolderBackupBenchmark REKNIT_JAR ROUNDS FOLDER...}: measures a first and an incremental backup of a copy of
+ * the given folders, with {@code reknit}, restic and borg. Each tool runs as a process with its defaults, and with
+ * encryption, since restic always encrypts. Before the second backup, some bytes are written into the middle of every
+ * hundredth file and of the largest file. The files are in memory, and creating a repository is not timed. Finally,
+ * 4,000 small files are restored. Prints the medians.
  */
 public final class FolderBackupBenchmark {
     private final Path above = Scratch.folder().toAbsolutePath();
@@ -32,7 +34,7 @@ public final class FolderBackupBenchmark {
 
     private FolderBackupBenchmark() throws IOException {}
 
-    /** Runs it. */
+    /** Runs the benchmark. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         List<String> reknit = List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -28,7 +28,7 @@ public final class HotBackupBenchmark {
 
     private HotBackupBenchmark() {}
 
-    /** Runs it. */
+    /** Runs the benchmark. */
     public static void main(String[] arguments) throws IOException {
         Path above = Scratch.folder();
         String prefix = "reknit.store." + Warehouse.STORE;

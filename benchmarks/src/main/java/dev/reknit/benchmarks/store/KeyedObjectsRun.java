@@ -98,7 +98,7 @@ public final class KeyedObjectsRun {
         }
     }
 
-    /** Takes an empty directory and the number of carts. */
+    /** Runs the benchmark. The arguments are an empty directory and the number of carts. */
     public static void main(String[] arguments) throws Exception {
         Path folder = Path.of(arguments[0], "store");
         int carts = Integer.parseInt(arguments[1]);

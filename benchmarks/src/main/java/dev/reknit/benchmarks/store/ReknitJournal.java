@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Reknit's log. It fsyncs before an append returns, at once or after 1 ms; or it writes and fsyncs continuously in the
- * background.
+ * A journal in Reknit's log. Depending on the contender, the log fsyncs before an append returns, either immediately or
+ * after 1 ms, or it writes and fsyncs continuously in the background.
  */
 final class ReknitJournal implements Journal {
     private static final int TYPE = 1;
@@ -37,7 +37,7 @@ final class ReknitJournal implements Journal {
         return new ReknitJournal(folder, Log.open(folder, LogSettings.DEFAULTS), durability);
     }
 
-    /** Opening reads and checks all records anyway. */
+    /** Opens the log and adds up its records in a single pass, since opening reads and checks all records anyway. */
     static long recover(Path path) throws IOException {
         Sum sum = new Sum();
         try (DiskFolder folder = DiskFolder.open(path);

@@ -21,7 +21,7 @@ public final class Scratch {
         return Files.createTempDirectory(Files.createDirectories(ROOT), "run");
     }
 
-    /** Deletes a folder and all in it, if it is there. */
+    /** Deletes a folder and its contents, if the folder exists. */
     public static void delete(Path folder) throws IOException {
         if (Files.exists(folder)) {
             for (Path each : contents(folder)) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One or two accounts are changed, and the thread waits until that is synced. The time of a sync drifts by more from one second to the next than the two
- * differ, so they are called by turns, which JMH cannot do.
+ * Measures a change of one or of two accounts, including the wait for the fsync. The duration of an fsync varies more
+ * from second to second than the two cases differ, so the cases are measured in alternation, which JMH cannot do.
  */
 public final class TransferBenchmark {
     /** The number of warm-up rounds. At disk speed, the JIT takes a long time to see enough calls. */
@@ -17,7 +17,7 @@ public final class TransferBenchmark {
 
     private TransferBenchmark() {}
 
-    /** Takes the JSON file to write and the milliseconds of a round. */
+    /** Runs the benchmark. The arguments are the JSON file to write and the duration of a round in milliseconds. */
     public static void main(String[] arguments) throws IOException {
         long roundNanos = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(arguments[1]));
         Figures figures = new Figures("StoreTransferBenchmark", 0);

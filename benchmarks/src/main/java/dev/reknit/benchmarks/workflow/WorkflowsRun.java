@@ -31,7 +31,9 @@ public final class WorkflowsRun {
     private static final int MAX_WARM_UP_TURNS = 25;
     private static final int WARM_UP_THREADS = 4;
 
-    /** Each engine reserves a connection and polls on others, which must not make a caller wait. */
+    /**
+     * Extra connections, so that callers never wait for the connections that each engine reserves or uses for polling.
+     */
     private static final int SPARE_CONNECTIONS = 4;
 
     private final List<Load> loads;
@@ -44,7 +46,10 @@ public final class WorkflowsRun {
         this.turn = turn;
     }
 
-    /** Takes the milliseconds of a turn, the contenders and the thread counts: {@code 2000 dbos,postgres,folder 1,16}. */
+    /**
+     * Runs the benchmark. The arguments are the duration of a turn in milliseconds, the contenders and the thread
+     * counts, for example {@code 2000 dbos,postgres,folder 1,16}.
+     */
     public static void main(String[] arguments) throws Exception {
         Duration turn = Duration.ofMillis(Long.parseLong(arguments[0]));
         List<Integer> threads =
@@ -146,7 +151,10 @@ public final class WorkflowsRun {
         }
     }
 
-    /** Only a transaction that writes takes an id. Unlike the server's statistics, the ids do not lag. */
+    /**
+     * Returns a counter of the transactions that have written. It uses transaction ids, because only a writing
+     * transaction gets an id, and because the ids, unlike the server's statistics, do not lag.
+     */
     private long writingTransactions() {
         return Objects.requireNonNull(
                 database.queryForObject("select txid_snapshot_xmax(txid_current_snapshot())", Long.class));

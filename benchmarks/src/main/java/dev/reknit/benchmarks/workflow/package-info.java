@@ -1,4 +1,6 @@
-/** Workflows beside DBOS Transact. Start reading at {@link dev.reknit.benchmarks.workflow.WorkflowsRun}. */
+/**
+ * Compares Reknit's workflows with DBOS Transact. Start reading at {@link dev.reknit.benchmarks.workflow.WorkflowsRun}.
+ */
 @NullMarked
 package dev.reknit.benchmarks.workflow;
 

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that choose a backup. If the choice is in doubt, the command fails rather than take another backup. */
+/**
+ * The options that select a backup. If the selection is uncertain, the command fails rather than use a different
+ * backup.
+ */
 final class BackupChoice {
     @Option(names = "--backup", paramLabel = "NUMBER|NAME", description = "The backup; by default the newest.")
     private @Nullable String wanted;
@@ -75,7 +78,10 @@ final class BackupChoice {
         return all;
     }
 
-    /** Only the number of an unreadable backup is known, so it may be the one that the user means. */
+    /**
+     * Fails if an unreadable backup may be the backup that the user asked for. Only the number of an unreadable backup
+     * is known.
+     */
     private void refuseUnreadable(BackupRepository backups, List<Backup> all) {
         long before = before(all).map(Backup::number).orElse(0L);
         long after = all.stream()
@@ -92,7 +98,10 @@ final class BackupChoice {
         });
     }
 
-    /** If a clock was set back across the chosen time, a backup that is dated before it may have later data. */
+    /**
+     * Fails if a clock was set back across the chosen time, because a backup that is dated before that time may then
+     * contain later data.
+     */
     private void refuseMisdated(List<Backup> all) {
         PointInTime moment = moment();
         for (int i = 1; moment != null && i < all.size(); i++) {
@@ -137,7 +146,10 @@ final class BackupChoice {
                                 || each.equals(absolute(name)));
     }
 
-    /** A value that cannot be parsed selects by its text alone: the folder may be gone, or on another system. */
+    /**
+     * Returns the absolute form of a source. A value that cannot be parsed is matched by its text alone, because the
+     * folder may no longer exist or may be on another system.
+     */
     private static String absolute(String source) {
         try {
             return Locations.parse(source) instanceof Location.Local folder

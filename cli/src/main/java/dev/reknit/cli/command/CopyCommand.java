@@ -81,7 +81,7 @@ public final class CopyCommand implements Callable<Integer> {
         return ExitCode.FOUND;
     }
 
-    /** Copies and verifies; leaves no file if that fails. */
+    /** Copies the store and verifies the copy. If either step fails, no copied file is left behind. */
     private Findings copied(Folder from) throws IOException {
         boolean isWhole = false;
         try (Folder to = new StorePlace(target).create()) {

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.UUID;
 
 /**
- * Remembers, in the user's state directory, the repository that a source was backed up to. An unmounted target looks
- * like a new one otherwise.
+ * Records, in the user's state directory, the repository that a source was backed up to. Without this record, an
+ * unmounted target would look like a new target.
  */
 final class KnownRepositories {
     private final Path file;
@@ -24,7 +24,7 @@ final class KnownRepositories {
         try {
             state = Locations.path(directory);
         } catch (LocationException unusable) {
-            state = Path.of(""); // Not absolute, so nothing is written.
+            state = Path.of(""); // A relative path, which prevents the record from being written.
         }
         UUID name = UUID.nameUUIDFromBytes((source + "\n" + target.absolute()).getBytes(StandardCharsets.UTF_8));
         file = state.resolve("reknit").resolve("repositories").resolve(name.toString());

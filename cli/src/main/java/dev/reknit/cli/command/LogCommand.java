@@ -90,7 +90,7 @@ public final class LogCommand implements Callable<Integer> {
         }
     }
 
-    /** Reads the records that packs carry, object by object, and then the log. */
+    /** Reads the journal records that are stored in packs, object by object, and then the records in the log. */
     private void read(Holdings holdings, RecordReader reader, Consumer<PackedObject> finished) {
         object.select(holdings, each -> {
             PackedObject packed = each.packed();

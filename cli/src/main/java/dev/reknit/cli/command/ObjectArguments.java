@@ -51,7 +51,7 @@ final class ObjectArguments extends StoreArguments {
                 + ". All of them: reknit list " + Texts.argument(all.text()));
     }
 
-    /** Passes on all matching objects, in order. Throws if a name was given and nothing matches. */
+    /** Passes all matching objects to a consumer, in order. Throws if a name was given and no object matches. */
     void select(Holdings holdings, Consumer<StoredObject> to) {
         if (name == null) {
             holdings.all().forEach(to);
@@ -76,7 +76,7 @@ final class ObjectArguments extends StoreArguments {
         }
     }
 
-    /** The first few of some objects, and their number. */
+    /** Collects the first few objects, and counts all objects. */
     private static final class Sample implements Consumer<StoredObject> {
         final List<StoredObject> first = new ArrayList<>();
         long count;

@@ -143,7 +143,10 @@ public final class RecoverCommand implements Callable<Integer> {
                 .sum();
     }
 
-    /** Renames the store into place, because a partly written one would open without some of its objects. */
+    /**
+     * Writes the store under a temporary name and then renames it, because a partly written store would open with some
+     * of its objects missing.
+     */
     private void write(MemberContents contents, Path to) {
         Path partial = to.resolveSibling(to.getFileName() + ".partial");
         if (Files.exists(partial)) {

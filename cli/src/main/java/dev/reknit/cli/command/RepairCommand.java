@@ -139,7 +139,7 @@ public final class RepairCommand implements Callable<Integer> {
         plan.after().damage().forEach(each -> out.println("DAMAGED  " + each));
     }
 
-    /** The plan of that repair is gone, so its losses are unknown, and the exit code is 1. */
+    /** Completes an interrupted repair. Its plan no longer exists, so its losses are unknown and the exit code is 1. */
     private int finishInterrupted(Folder folder, PrintWriter out) throws IOException {
         if (!json) {
             out.println("An earlier repair was interrupted. The store does not open until it is finished.");

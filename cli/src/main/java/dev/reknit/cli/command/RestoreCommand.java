@@ -146,7 +146,7 @@ public final class RestoreCommand extends RepositoryCommand {
         return backup;
     }
 
-    /** Returns whether the backup of a store has other files at a path. */
+    /** Returns whether a backup has files at a path that do not belong to the store. */
     private static boolean hasFiles(BackupRepository backups, Backup backup, String within) {
         return backups.backups().contains(backup)
                 && backups.files(backup, within).stream()
@@ -203,7 +203,7 @@ public final class RestoreCommand extends RepositoryCommand {
                 && path.isEmpty()
                 && backups.backups().contains(beside)
                 && backups.files(beside, "").get(0).path().isEmpty()) {
-            backups.restoreBesideStore(beside, folder, false); // The owner and permissions of the folder.
+            backups.restoreBesideStore(beside, folder, false); // Restores the owner and permissions of the folder.
         }
         if (choice.moment() == null || !chosen.hasDamagedStore()) {
             warnOfMissed(chosen);
@@ -213,7 +213,10 @@ public final class RestoreCommand extends RepositoryCommand {
         }
     }
 
-    /** A store that was selected within the backup of a folder is restored alone. */
+    /**
+     * Returns the backup of the whole folder that belongs with the backup of a store. A store that was selected within
+     * the backup of a folder is restored alone, so its backup is returned unchanged.
+     */
     private static Backup ofWholeFolder(BackupRepository backups, Backup backup) {
         return backup.isStore() && backups.backups().contains(backup) ? backups.lastOfWholeFolder(backup) : backup;
     }
@@ -282,7 +285,7 @@ public final class RestoreCommand extends RepositoryCommand {
                         "The backup could not read all of ./" + each + "; existing files that it lacks were left."));
     }
 
-    /** Returns the missed paths within the wanted one. */
+    /** Returns the paths within the requested path that the backup missed. */
     private List<String> missed(Backup backup) {
         String prefix = Stream.of(path.split("/", -1))
                 .filter(each -> !each.isEmpty() && !each.equals("."))

@@ -254,7 +254,7 @@ public final class RunsCommand implements Callable<Integer> {
         return blocked ? ExitCode.FOUND : 0;
     }
 
-    /** Returns whether a listed run is blocked. */
+    /** Lists the runs, and returns whether any listed run is blocked. */
     private boolean list(RunReader runs, PrintWriter out) {
         Table table = new Table("WORKFLOW", "KEY", ">VERSION", "STATE", "STARTED", "DETAIL");
         boolean blocked = false;
@@ -304,7 +304,7 @@ public final class RunsCommand implements Callable<Integer> {
         return fields;
     }
 
-    /** Returns whether the run is blocked. */
+    /** Shows a run, and returns whether it is blocked. */
     private boolean show(Report report, PrintWriter out) {
         Run run = report.summary().run();
         if (json) {
@@ -323,7 +323,7 @@ public final class RunsCommand implements Callable<Integer> {
         return run.state() == RunState.BLOCKED;
     }
 
-    /** Ends with the latest stack trace. */
+    /** Prints the records of a run, followed by the latest stack trace. */
     private static void printRecords(List<Detail> records, PrintWriter out) {
         Table table = new Table("TIME", "RECORD", ">STEP", "NAME", ">ATTEMPT", "EXCEPTION");
         String trace = "";

@@ -58,7 +58,7 @@ public final class TopCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         try (LiveProcess process = LiveProcess.of(pid)) {
             boolean begun = process.countSuccesses(true);
-            // Ctrl-C skips finally blocks.
+            // A shutdown hook is needed because Ctrl-C skips finally blocks.
             Thread restore = new Thread(() -> stopCounting(process, begun));
             Runtime.getRuntime().addShutdownHook(restore);
             try {
@@ -116,7 +116,10 @@ public final class TopCommand implements Callable<Integer> {
         return rows;
     }
 
-    /** Parses an attribute. One that the bean of another release lacks is empty. */
+    /**
+     * Parses an attribute. The value is empty, and counts as 0, if the application's release of Reknit lacks the
+     * attribute.
+     */
     private static long number(String value) {
         return value.isEmpty() ? 0 : Long.parseLong(value);
     }

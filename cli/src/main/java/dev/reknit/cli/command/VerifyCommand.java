@@ -73,7 +73,7 @@ public final class VerifyCommand implements Callable<Integer> {
         return code;
     }
 
-    /** A folder of backups has no log; each piece of each backup is read. */
+    /** Verifies a backup repository by reading each piece of each backup. A repository has no log to verify. */
     private int verifiedBackups(BackupTarget folder) {
         PrintWriter out = spec.commandLine().getOut();
         try (BackupRepository backups = RepositoryArguments.look(folder, arguments.keys())) {

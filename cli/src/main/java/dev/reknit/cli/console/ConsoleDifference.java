@@ -85,7 +85,10 @@ final class ConsoleDifference {
         }
     }
 
-    /** Binary contents count as one value; their bytes would crowd out all other changes. */
+    /**
+     * Returns whether a node is a byte array. A byte array counts as one value, because its bytes would crowd out all
+     * other changes.
+     */
     private static boolean isBlob(@Nullable StateNode node) {
         return node instanceof StateNode.Elements array && array.type().equals("byte[]");
     }
@@ -131,7 +134,8 @@ final class ConsoleDifference {
                 return masked.label(masked.root());
             };
             compare(place.child(label, ConsoleTree.isSecret(key)), before.get(key), after.get(key));
-            if (before.containsKey(key) && after.containsKey(key)) { // A key may be a mutable object.
+            if (before.containsKey(key)
+                    && after.containsKey(key)) { // Compares the key too, because it may be a mutable object.
                 compare(place.child(() -> label.get() + "(key)", false), key, key);
             }
         }
@@ -152,7 +156,10 @@ final class ConsoleDifference {
         }
     }
 
-    /** Aligns the common end, so that an insertion or removal does not count as a change of each later element. */
+    /**
+     * Compares two lists. Their common suffix is aligned, so that an insertion or removal does not count as a change of
+     * every later element.
+     */
     private void compareLists(Place place, List<StateNode> before, List<StateNode> after) {
         int oldEnd = before.size();
         int newEnd = after.size();

@@ -73,7 +73,10 @@ record ConsoleLivePages(ConsoleProgram program) {
         return method.type().substring(method.type().lastIndexOf('.') + 1) + "." + method.method();
     }
 
-    /** Returns the command that opens a closed breaker, or resets another; null for a breaker of a key. */
+    /**
+     * Returns the command that opens a closed breaker, or resets a breaker in any other state. Returns null for a
+     * per-key breaker.
+     */
     static @Nullable String breakerCommand(ConsoleProgram program, BreakerView breaker) {
         return program.reading().operable().contains(breaker.name())
                 ? "reknit breaker " + program.pid() + " " + Texts.argument(breaker.name())

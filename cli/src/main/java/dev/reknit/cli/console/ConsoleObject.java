@@ -133,7 +133,10 @@ final class ConsoleObject {
         return Optional.ofNullable(entry);
     }
 
-    /** Without parameter names, secret arguments cannot be identified, so no argument is shown. */
+    /**
+     * Describes a call without showing its argument values. Secret arguments cannot be identified, because the
+     * parameter names are unknown.
+     */
     private static ConsoleJson call(Instant time, String method, @Nullable State arguments) {
         String shown = "";
         if (arguments != null) {
@@ -167,7 +170,10 @@ final class ConsoleObject {
                         : ObjectState.of(store, object, object.checkpoint(query.number("checkpoint", 0))));
     }
 
-    /** Returns the changes from {@code since} to the selected state; by default, those of the last step before it. */
+    /**
+     * Returns the changes between {@code since} and the selected state. By default, returns the changes of the last
+     * step before the selected state.
+     */
     ConsoleJson difference(Query query) {
         ObjectState later = selected(query);
         if (!query.text("since").isEmpty()) {

@@ -18,7 +18,7 @@ final class ConsolePoller<T> implements AutoCloseable {
     private volatile @Nullable Long busySince;
     private volatile boolean closed;
 
-    /** Starts reading; without an interval, only once. */
+    /** Starts reading. If the interval is null, reads only once. */
     ConsolePoller(@Nullable Duration interval, Callable<T> reading) {
         thread = new Thread(() -> run(interval, reading), "reknit-console-poller");
         thread.setDaemon(true);
@@ -35,7 +35,8 @@ final class ConsolePoller<T> implements AutoCloseable {
             if (interval == null) {
                 return;
             }
-            // One slow reading is a pause of the source rather than the cost of reading it.
+            // Use the shorter of the last two readings: a single slow reading means that the source paused, not that
+            // reading it is expensive.
             long took = System.nanoTime() - began;
             LockSupport.parkNanos(Math.max(interval.toNanos(), IDLE_FACTOR * Math.min(took, previous)));
             previous = took;

@@ -94,7 +94,10 @@ public final class ConsoleProgram implements AutoCloseable {
         return reading;
     }
 
-    /** Repeated with each reading, because another command that ends may disable it. */
+    /**
+     * Enables the counting of successful calls. This is repeated with each reading, because another command may disable
+     * the counting when it exits.
+     */
     private synchronized void countSuccesses() throws IOException {
         enabledCounting |= !detached && process.countSuccesses(true);
     }
@@ -137,7 +140,9 @@ public final class ConsoleProgram implements AutoCloseable {
         return pid;
     }
 
-    /** Returns the simple name of the main class or jar. Arguments may hold secrets. */
+    /**
+     * Returns the simple name of the main class or jar. The arguments are omitted, because they may contain secrets.
+     */
     String name() {
         String main = properties.getOrDefault("sun.java.command", "").split(" ", 2)[0];
         return main.replaceFirst(main.endsWith(".jar") ? ".*[/\\\\]" : ".*[./\\\\]", "");
@@ -192,7 +197,10 @@ public final class ConsoleProgram implements AutoCloseable {
         detach();
     }
 
-    /** A frozen application must not keep the console from exiting. */
+    /**
+     * Stops polling and disconnects. The wait is limited, so that a frozen application cannot keep the console from
+     * exiting.
+     */
     private void detach() {
         readings.close();
         clusters.close();
@@ -211,7 +219,7 @@ public final class ConsoleProgram implements AutoCloseable {
                 process.countSuccesses(false);
             }
         } catch (IOException ended) {
-            // There is nothing left to restore.
+            // The process has ended, so there is no setting to restore.
         }
     }
 }

@@ -16,10 +16,11 @@ import java.util.regex.Pattern;
 /**
  * The state of an application at one moment.
  *
- * @param meters those of stores, backups and quorums, by name and tags
+ * @param meters the meters of stores, backups and quorums, by name and tags
  * @param operable the breakers that {@code reknit breaker} accepts
- * @param backupTargets by store
- * @param backupFailures by store, why its last backup failed; empty if it did not, and absent if that is unknown
+ * @param backupTargets the backup target of each store
+ * @param backupFailures for each store, why its last backup failed; empty if it did not fail, and absent if the outcome
+ *     is unknown
  */
 record ConsoleReading(
         ProgramView view,

@@ -100,7 +100,10 @@ final class ConsoleRuns {
                 .verbatim("detail", detail(summary));
     }
 
-    /** Masks before it cuts, so that no part of a secret remains. Times are relative, since the browser's zone may differ. */
+    /**
+     * Returns the detail text of a run. Secrets are masked before the text is truncated, so that no part of a secret
+     * remains. Times are relative, since the browser's time zone may differ.
+     */
     static String detail(Summary summary) {
         return Texts.cut(Secrets.mask(RunTexts.detail(summary, ConsoleRuns::relative)), MAX_DETAIL_COLUMNS);
     }

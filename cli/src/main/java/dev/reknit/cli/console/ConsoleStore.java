@@ -86,7 +86,10 @@ final class ConsoleStore implements AutoCloseable {
         });
     }
 
-    /** Looks for runs that need attention: repeatedly in a shared store, and once where that takes reading a journal. */
+    /**
+     * Starts looking for runs that need attention. A shared store is polled. Any other store is checked only once,
+     * because the check has to read the journal.
+     */
     void watchRuns() {
         boolean hasRows = place.hasSharedRuns(keys);
         runProblems = new ConsolePoller<>(
@@ -109,7 +112,10 @@ final class ConsoleStore implements AutoCloseable {
         }
     }
 
-    /** A write in progress can look like damage, but not twice in the same way. */
+    /**
+     * Verifies a store, and repeats the check to confirm any damage. A write in progress can look like damage, but does
+     * not produce the same findings twice.
+     */
     private Findings confirmedFindings(StorePlace part) throws IOException {
         List<String> previous = List.of();
         for (int attempt = 1; ; attempt++) {

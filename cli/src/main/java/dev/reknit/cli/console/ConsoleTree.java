@@ -72,7 +72,10 @@ final class ConsoleTree {
         return masked;
     }
 
-    /** Keys that differ only in their secrets become equal, and must still be separate entries. */
+    /**
+     * Masks the entries of a map. Keys that differ only in their secrets become equal when masked, but must remain
+     * separate entries.
+     */
     private static Map<StateNode, StateNode> maskEntries(Map<StateNode, StateNode> entries) {
         Map<StateNode, StateNode> masked = new LinkedHashMap<>();
         entries.forEach((key, value) -> {

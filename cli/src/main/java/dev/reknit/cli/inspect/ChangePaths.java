@@ -20,18 +20,18 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the objects of a state by paths such as {@code orders[7].price}, and keeps these current from commit to commit.
- * An object in a list or set is named by its number, as in {@code lines[#12]}, since its index changes.
+ * Names the objects of a state by paths such as {@code orders[7].price}, and keeps the paths up to date from commit to
+ * commit. An object in a list or set is named by its number, as in {@code lines[#12]}, since its index can change.
  */
 final class ChangePaths {
-    /** A longer path begins with the number of an object. */
+    /** The maximum number of levels in a path. A longer path is shortened, and begins with the number of an object. */
     private static final int MAX_LEVELS = 16;
 
     private final StateTree tree;
     private final State state;
     private final long root;
 
-    /** One place that refers to each object, and the reverse. */
+    /** For each object, one place that refers to it. The next field is the inverse mapping. */
     private final Map<Long, Place> places = new HashMap<>();
 
     private final Map<Place, Long> occupants = new HashMap<>();
@@ -79,7 +79,10 @@ final class ChangePaths {
         }
     }
 
-    /** Shows the objects that are new or have moved here, and the others by their paths. */
+    /**
+     * Returns a value for display. Objects that are new or have moved to this place are shown in full, and all other
+     * objects by their paths.
+     */
     private State value(Place place, StateNode node) {
         Set<Long> placed = new HashSet<>();
         discover(place, node, placed::add);

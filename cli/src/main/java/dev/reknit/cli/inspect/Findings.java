@@ -26,10 +26,12 @@ import org.jspecify.annotations.Nullable;
  * The result of checking a store: its checksums, the consistency of its files, and whether its objects can be
  * recovered.
  *
- * @param missing the checkpoints and packs that the journal refers to and that do not exist
+ * @param missing the checkpoints and packs that the journal refers to but that do not exist
  * @param lost the objects that cannot be recovered
- * @param gaps for each other object whose commits build on a missing checkpoint, a sentence with the remedy
- * @param unknown the reason why the last three could not be determined; null if they were
+ * @param gaps a sentence with the remedy for each object that is not lost, but whose commits build on a missing
+ *     checkpoint
+ * @param unknown why {@code missing}, {@code lost} and {@code gaps} could not be determined; null if they were
+ *     determined
  */
 public record Findings(
         Verification verification,

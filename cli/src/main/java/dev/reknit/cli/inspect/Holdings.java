@@ -118,21 +118,21 @@ public final class Holdings {
         return from(new Identity("", null));
     }
 
-    /** As {@link #all}, after an identity; from the start if that is null. */
+    /** Like {@link #all}, but starts after the given identity, or at the beginning if the identity is null. */
     Stream<StoredObject> after(@Nullable Identity previous) {
         return previous == null
                 ? all()
                 : from(previous).dropWhile(each -> each.identity().equals(previous));
     }
 
-    /** As {@link #all}, from an identity on. */
+    /** Like {@link #all}, but starts at the given identity. */
     public Stream<StoredObject> from(Identity first) {
         requirePacks();
         ObjectCursor cursor = new ObjectCursor(this, unpacked, first, skipped::add);
         return Stream.iterate(cursor.next(), Objects::nonNull, any -> cursor.next());
     }
 
-    /** Any entry of the other packs may be outdated if one is missing. */
+    /** Throws if a pack is missing, because any entry in the remaining packs may then be outdated. */
     private void requirePacks() {
         List<Flaw> missing = index.finder().missing();
         if (!missing.isEmpty()) {
@@ -149,7 +149,7 @@ public final class Holdings {
                         + " are not shown. See: reknit verify";
     }
 
-    /** Returns whether the log has removed or renamed the object that the packs have under an identity. */
+    /** Returns whether the log has removed or renamed the object that is stored in the packs under an identity. */
     boolean isSuperseded(Identity identity) {
         return index.isRemoved(identity, packs()) || renamed.contains(identity);
     }
@@ -183,7 +183,7 @@ public final class Holdings {
                 packed);
     }
 
-    /** Passes on the records of an object that a pack has, and the log no longer does. */
+    /** Passes to a reader the records of an object that are stored in a pack and are no longer in the log. */
     public void readCarried(PackedObject object, RecordReader to) {
         boolean isNamed = names.containsKey(object.number());
         object.read(0, JournalRecord.reader(this::note));
@@ -203,7 +203,7 @@ public final class Holdings {
         return byNumber.get(number);
     }
 
-    /** Reports the atomic calls on some objects whose outcome this store does not have. */
+    /** Reports the atomic calls on the given objects whose outcome is not recorded in this store. */
     public void reportDoubts(List<StoredObject> objects, PrintWriter to) {
         for (UnitRecord unit : inDoubt.values()) {
             List<Identity> changed =
@@ -215,7 +215,7 @@ public final class Holdings {
         }
     }
 
-    /** As {@link #named}, with the number as the name of an unknown object. */
+    /** Like {@link #named}, but returns an identity that is named after the number if the object is unknown. */
     Identity identity(long number) {
         return Objects.requireNonNullElseGet(named(number), () -> new Identity("object " + number, null));
     }

@@ -57,8 +57,8 @@ public sealed interface LogEvent {
     /**
      * The changes of one object.
      *
-     * @param changes null if the object was not selected, or they cannot be read
-     * @param unreadable why they cannot; otherwise empty
+     * @param changes null if the object was not selected, or if the changes cannot be read
+     * @param unreadable why the changes cannot be read; otherwise empty
      */
     record Changed(Identity identity, @Nullable List<Change> changes, String unreadable) {}
 
@@ -66,7 +66,8 @@ public sealed interface LogEvent {
      * One change.
      *
      * @param path empty for the whole state
-     * @param value null for a removal; it has the new objects, and the paths of the others
+     * @param value the new value, which contains new objects in full and refers to other objects by their paths; null
+     *     for a removal
      */
     record Change(
             StateChanges.Operation operation,

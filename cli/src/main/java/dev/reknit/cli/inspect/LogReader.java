@@ -44,7 +44,7 @@ public final class LogReader implements RecordReader {
         final List<byte[]> undecoded = new ArrayList<>(1);
         private @Nullable StateTree classes;
 
-        /** Decodes them on demand, since most objects log no commands. */
+        /** Returns the known classes. They are decoded on demand, since most objects log no commands. */
         StateTree classes() {
             StateTree tree = classes == null ? new StateTree() : classes;
             classes = tree;
@@ -52,7 +52,8 @@ public final class LogReader implements RecordReader {
                 try {
                     tree.record(RecordSink.CLASSES, each);
                 } catch (StateReadException pruned) {
-                    // The record continues a declaration that was pruned. Calls whose arguments need it report that.
+                    // The record continues a declaration that was pruned. Each call whose arguments need the
+                    // declaration reports the problem.
                 }
             }
             undecoded.clear();
@@ -101,7 +102,10 @@ public final class LogReader implements RecordReader {
         }
     }
 
-    /** Frees the declarations of an object whose carried records were read, if the log has no more. */
+    /**
+     * Discards the declarations of an object after its records in a pack have been read, unless the log has further
+     * records of the object.
+     */
     public void forgetUnlessLogged(PackedObject object) {
         if (holdings.named(object.number()) == null) {
             declared.remove(object.number());

@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the journal records to show. Abort and run records have no time, so they get that of the preceding call. An
- * instance serves one pass over a journal, from its beginning.
+ * Selects the journal records to show. Abort and run records have no timestamp, so they get the time of the preceding
+ * call. An instance serves one pass over a journal, from its beginning.
  */
 public final class LogSelection {
     private final Holdings holdings;

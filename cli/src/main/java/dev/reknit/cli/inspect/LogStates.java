@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Follows the states of the selected objects through a log, to find the changes of each commit. Not thread-safe. */
 final class LogStates {
-    /** The states of further objects are read again when they are needed. */
+    /** The maximum number of states in memory. The states of further objects are read again when they are needed. */
     private static final int MAX_STATES = 5_000;
 
     private final Holdings holdings;
@@ -53,7 +53,7 @@ final class LogStates {
         this.selected = selected;
     }
 
-    /** Takes a part of a checkpoint in the journal. */
+    /** Reads a part of a checkpoint that is stored in the journal. */
     void readPart(JournalRecord.CheckpointPart record) {
         long object = record.object();
         if (record.part().isFirst() && selected.test(object)) {
@@ -122,7 +122,7 @@ final class LogStates {
         if (state != null && state.position >= step.base()) {
             return state;
         }
-        // Not the object's current entry, which a later removal hides.
+        // Read the pack directly, because the object's current entry is hidden if the object was removed later.
         PackedObject packed = holdings.packs().find(identity);
         boolean isEarlier = packed != null
                 && packed.number() == step.object()

@@ -18,7 +18,7 @@ final class ObjectCursor {
     private @Nullable PackEntry nextPacked;
     private boolean hasSkipped;
 
-    /** Begins at an identity; {@code skipped} takes the ranges of keys in damaged blocks. */
+    /** Creates a cursor that starts at an identity. {@code skipped} receives the key ranges of damaged blocks. */
     ObjectCursor(Holdings holdings, NavigableSet<Identity> unpacked, Identity first, Consumer<String> skipped) {
         this.holdings = holdings;
         this.unpacked = unpacked;
@@ -31,7 +31,7 @@ final class ObjectCursor {
         nextPacked = cursor.next();
     }
 
-    /** Returns null at the end. */
+    /** Returns the next object, or null at the end. */
     @Nullable
     StoredObject next() {
         while (nextUnpacked != null || nextPacked != null) {

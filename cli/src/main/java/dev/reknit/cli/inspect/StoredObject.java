@@ -56,7 +56,10 @@ public record StoredObject(
         return tree;
     }
 
-    /** Returns the checkpoints that one consists of: its full base, the increments in between, and itself. */
+    /**
+     * Returns the checkpoints that are needed to read a checkpoint: its full base, the increments in between, and the
+     * checkpoint itself.
+     */
     List<Checkpoint> chain(Checkpoint last) {
         List<Checkpoint> chain = new ArrayList<>(List.of(last));
         for (Checkpoint each = last; each.header().base() != 0; ) {

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /**
  * The data of a store that its standby has not received.
  *
- * @param reach the last position that both have
+ * @param reach the last position that both the store and the standby have
  * @param calls the number of journaled calls, atomic calls and removals after that position
  * @param checkpoints the numbers of the checkpoints that may contain later changes
  */

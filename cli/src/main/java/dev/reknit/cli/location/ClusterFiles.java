@@ -10,7 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the folders of cluster members. They are inside a store's folder, next to its data from before the cluster. */
+/**
+ * Finds the folders of cluster members. A member's folder is inside the store's folder, next to the data that the store
+ * had before it joined the cluster.
+ */
 public final class ClusterFiles {
     private static final String REMEDY = "Back up a running cluster with: reknit cluster PID backup. Convert a stopped"
             + " member's folder into a store with: reknit recover.";

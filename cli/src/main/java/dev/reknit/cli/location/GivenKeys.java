@@ -5,7 +5,7 @@ import dev.reknit.runtime.store.KeyProvider;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/** The keys that a command was given, or none; says how to give those that are missing. */
+/** The keys that were passed to a command, if any. If a key is missing, the error message explains how to supply it. */
 public record GivenKeys(@Nullable KeyProvider keys) implements KeyProvider {
     @Override
     public String currentId() {

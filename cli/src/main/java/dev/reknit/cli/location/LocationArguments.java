@@ -8,7 +8,10 @@ import java.util.function.Supplier;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses paths and URLs with the other arguments, so that a command with a bad one does nothing at all. */
+/**
+ * Parses paths and URLs together with the other arguments, so that a command with an invalid location fails before it
+ * does anything.
+ */
 public final class LocationArguments {
     private LocationArguments() {}
 
@@ -22,7 +25,10 @@ public final class LocationArguments {
         return converted(() -> new BackupTarget(value, LocationArguments.class.getClassLoader()));
     }
 
-    /** For any other exception, picocli would print the value with its password. */
+    /**
+     * Parses a value, and converts a failure to picocli's conversion exception. For any other exception, picocli would
+     * print the value including its password.
+     */
     private static <T> T converted(Supplier<T> parse) {
         try {
             return parse.get();

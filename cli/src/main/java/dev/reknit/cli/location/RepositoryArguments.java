@@ -37,7 +37,10 @@ public final class RepositoryArguments extends KeyArguments {
     @Option(names = "--repository", paramLabel = "NAME", description = SiteArguments.REPOSITORY)
     private String shipped = "";
 
-    /** Locks a repository for writing, and creates it unless another one is expected there. */
+    /**
+     * Locks a repository for writing. Creates the repository if necessary, unless a previously known repository is
+     * expected at the target.
+     */
     public BackupRepository create(BackupTarget target, String knownId) {
         Path folder = target.path();
         if (folder != null && !isRepository(folder) && !isEmpty(folder)) {

@@ -27,7 +27,10 @@ public final class Scratch {
         }
     }
 
-    /** Deletes a folder with all that is in it; its owner may have been forbidden to. */
+    /**
+     * Deletes a folder and its contents. Directories are made writable first, because their owner may lack write
+     * permission.
+     */
     public static void delete(Path folder) throws IOException {
         Files.walkFileTree(folder, new SimpleFileVisitor<>() {
             @Override

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Which site a command fetches from, and where to. */
+/** The arguments that select the site that a command fetches from, and the destination. */
 public final class SiteArguments {
     public static final String DESCRIPTION = "The site that the store is shipped to: a folder, sftp://… or s3://….";
 
     static final String REPOSITORY =
             "One of the repositories shipped to a site, from reknit generations; by default the latest.";
 
-    /** A standby has the folder for a moment each time that it looks. */
+    /** How long to wait for a locked folder. A standby locks the folder briefly each time it checks for updates. */
     private static final long LOCKED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

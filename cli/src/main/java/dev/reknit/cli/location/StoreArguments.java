@@ -16,8 +16,8 @@ import picocli.CommandLine.Spec;
 /** The argument that selects the store of a command. */
 public class StoreArguments extends KeyArguments {
     /**
-     * How often a store in use is read. A write in progress can look like damage, but only real damage is the same each
-     * time.
+     * The maximum number of times that a store in use is read. A write in progress can look like damage, but only real
+     * damage looks the same each time.
      */
     public static final int LOOKS = 5;
 

@@ -72,7 +72,7 @@ public record StorePlace(Location location) {
         return locator == null ? new ReadOnlyFolder(existing()) : locator.look(text());
     }
 
-    /** As {@link #look}, but the files of a folder stay as they are now until the result is closed. */
+    /** Like {@link #look}, but keeps a fixed view of the folder's current files until the result is closed. */
     public Folder pin() {
         return locator() == null ? StoreView.pin(look()) : look();
     }

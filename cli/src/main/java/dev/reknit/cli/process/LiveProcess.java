@@ -61,7 +61,8 @@ public final class LiveProcess implements AutoCloseable {
     /**
      * Returns attributes of the beans of a type, by {@linkplain BeanSubjects subject}.
      *
-     * @param attributes the attributes to read; one that the bean of another release lacks is empty
+     * @param attributes the attributes to read; the value is empty if the application's release of Reknit lacks the
+     *     attribute
      */
     public Map<String, List<String>> beans(String type, String... attributes) throws IOException {
         Map<String, List<String>> beans = new TreeMap<>();

@@ -2,7 +2,7 @@ package dev.reknit.cli.process;
 
 import dev.reknit.runtime.store.MemberStatus;
 
-/** Judges the cluster members that an application reports. */
+/** Evaluates the status of the cluster members that an application reports. */
 public final class Members {
     private Members() {}
 

@@ -15,7 +15,7 @@ import java.util.Map;
 public final class FindingsReport {
     private FindingsReport() {}
 
-    /** {@code journal from position 1 to 13; 4 checkpoints intact}. */
+    /** Returns a summary such as {@code journal from position 1 to 13; 4 checkpoints intact}. */
     public static String summary(Verification found) {
         String log =
                 found.first() == 0 ? "no journal" : "journal from position " + found.first() + " to " + found.last();

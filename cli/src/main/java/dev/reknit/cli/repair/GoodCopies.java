@@ -23,9 +23,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The copies of a store in a repository or at a site, which are found by the store's id, wherever its folder is now. */
+/**
+ * The copies of a store in a repository or at a site, which are found by the store's id, wherever its folder is now.
+ */
 public final class GoodCopies implements AutoCloseable {
-    /** Older backups share most chunks with these, and rarely have anything that they lack. */
+    /**
+     * The maximum number of complete copies to use. Older backups share most chunks with the newest ones, and rarely
+     * contain additional data.
+     */
     private static final int MAX_COMPLETE = 3;
 
     /** Every store that a restore or a copy has written has this file. */
@@ -35,12 +40,12 @@ public final class GoodCopies implements AutoCloseable {
     private @Nullable BackupRepository repository;
 
     /**
-     * One copy.
+     * One copy of the store.
      *
-     * @param backup its number; 0 for the shipped store
+     * @param backup the number of the backup; 0 for the shipped store
      * @param isComplete false for a backup of a store that was already damaged
-     * @param isCertain false if it may belong to a clone, or to a history that a restore has abandoned. Those have
-     *     other data under the same file names, and only overlapping journals reveal that
+     * @param isCertain false if the copy may belong to a clone, or to a history that a restore has abandoned. Such a
+     *     copy has different data under the same file names, which can be detected only where the journals overlap
      */
     record Copy(long backup, Folder files, boolean isComplete, boolean isCertain) {
         @Override
@@ -90,7 +95,8 @@ public final class GoodCopies implements AutoCloseable {
     private void addBackups(BackupRepository backups, Folder store) throws IOException {
         List<BackupRepository.Details> all = new ArrayList<>(candidates(backups, store));
         Set<String> own = ownSources(backups, all, store);
-        // The first copy decides which history the others must have, so the store's own backups come before a clone's.
+        // All copies must share the history of the first copy, so the store's own backups are tried before those of a
+        // clone.
         all.sort(Comparator.comparing(each -> own.contains(each.backup().source())));
         for (int i = all.size() - 1;
                 i >= 0 && copies.stream().filter(Copy::isComplete).count() < MAX_COMPLETE;
@@ -128,11 +134,14 @@ public final class GoodCopies implements AutoCloseable {
         return backups.map(each -> each.backup().source()).collect(Collectors.toSet());
     }
 
-    /** A store without any readable segment has no id. Then its path decides, unless the repository has only one store. */
+    /**
+     * Returns the backups that may belong to a store, selected by the store's id. A store without any readable segment
+     * has no id. Its backups are then selected by its path, unless the repository contains only one store.
+     */
     private static List<BackupRepository.Details> candidates(BackupRepository backups, Folder store)
             throws IOException {
         long id = Repair.id(store);
-        // A backup that was made after the loss of the whole journal has no id, and is a source of its own.
+        // A backup that was made after the whole journal was lost has no store id, and counts as a separate source.
         List<BackupRepository.Details> all = backups.details().stream()
                 .filter(each -> each.backup().isStore())
                 .filter(each -> each.storeId() != 0 || !each.backup().hasDamagedStore())
@@ -164,7 +173,10 @@ public final class GoodCopies implements AutoCloseable {
         }
     }
 
-    /** Returns whether the records of a copy were compared with those of the store, or of a certain copy. */
+    /**
+     * Returns whether the records of a copy were compared with the records of the store, or of a copy that certainly
+     * belongs to the store.
+     */
     private boolean isProven(Copy copy, Folder store) throws IOException {
         Copy previous = copies.isEmpty() ? null : copies.get(copies.size() - 1);
         return shareSegment(store, copy.files)
@@ -175,7 +187,7 @@ public final class GoodCopies implements AutoCloseable {
         return one.list().stream().filter(StoreLayout::isSegment).anyMatch(Set.copyOf(other.list())::contains);
     }
 
-    /** Returns them, the store's own before those of other sources, and newest first. */
+    /** Returns the copies, newest first, with the store's own copies before those of other sources. */
     List<Copy> all() {
         return copies;
     }

@@ -20,13 +20,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The removals of a repair that an earlier release did not finish. They are in a temporary journal, whose segments have
- * {@code 08} in place of {@code 00}. In place of an object's number, each tombstone has the position of the original.
+ * The removals of a repair that an earlier release did not finish. They are stored in a temporary journal, whose
+ * segment names have {@code 08} in place of {@code 00}. Each tombstone in that journal stores the position of the
+ * original tombstone instead of an object number.
  */
 final class PendingRemovals {
     private PendingRemovals() {}
 
-    /** Deletes that journal from a folder, and returns its objects with the positions of their tombstones. */
+    /** Deletes the temporary journal from a folder, and returns its objects with the positions of their tombstones. */
     static Map<Identity, Long> take(Folder folder, KeyProvider keys) throws IOException {
         List<String> segments = folder.list().stream()
                 .filter(each -> each.matches("08\\d{18}\\.log"))

@@ -47,8 +47,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stages one way to repair a store: first the journal, then the snapshots, and last the objects that still miss
- * something. The ways differ in the packs from which the journal continues. For one use.
+ * Stages one attempt to repair a store. It repairs first the journal, then the snapshots, and finally the objects whose
+ * data is still incomplete. Attempts differ in the packs from which the journal continues. An instance can be used only
+ * once.
  */
 final class RepairAttempt {
     private static final int MAX_NAMED = 100;
@@ -63,7 +64,10 @@ final class RepairAttempt {
     private final List<String> losses = new ArrayList<>();
     private final Map<String, Long> restored = new TreeMap<>();
 
-    /** The records that were readable until this damage: the last position of each range, by its first. */
+    /**
+     * The ranges of records that were lost through the current damage, as a map from the first to the last position of
+     * each range.
+     */
     private final NavigableMap<Long, Long> lostRecords = new TreeMap<>();
 
     private long weight;
@@ -90,7 +94,10 @@ final class RepairAttempt {
         return finish();
     }
 
-    /** Drops the damaged pack and the newer ones. Returns null if the journal does not reach back to the others. */
+    /**
+     * Drops the damaged pack and all newer packs. Returns null if the journal does not reach back to the remaining
+     * packs.
+     */
     @Nullable
     RepairPlan withEarlierPacks() throws IOException {
         restoreFiles(0);
@@ -140,7 +147,10 @@ final class RepairAttempt {
         return finishRollback();
     }
 
-    /** Returns whether a copy reaches the store's journal, which saves staging a gap that may be huge. */
+    /**
+     * Returns whether the journal of any copy extends to the start of the store's journal. This check avoids staging a
+     * gap that may be huge.
+     */
     private boolean isJoined() {
         long first = StoreView.of(folder, keys).first();
         return copies.stream().anyMatch(each -> StoreView.of(each.files(), keys).durable() + 1 >= first);
@@ -156,7 +166,7 @@ final class RepairAttempt {
             }
         }
         repairJournal(journalFrom);
-        // A missing file may reveal another that it builds on.
+        // Repeat, because a restored file may build on another file that is missing too.
         Set<String> tried = new HashSet<>();
         for (boolean isChanged = !copies.isEmpty(); isChanged; ) {
             isChanged = false;
@@ -222,7 +232,8 @@ final class RepairAttempt {
             if (!isPlaceholder
                     && Repair.hasSameSnapshot(folder, each.files(), name)
                     && isExpected(owner, viewOf(each.files(), name), index)) {
-                // A header that is left has been compared with that of the copy.
+                // If the store still has the snapshot's header, that header has been compared with the header in the
+                // copy.
                 if (index.store().snapshots().stream()
                         .noneMatch(own -> Snapshot.file(own.number()).equals(name))) {
                     reportIfUncertain(each, owner == null ? name : name + " of " + Texts.object(owner));
@@ -271,7 +282,7 @@ final class RepairAttempt {
                         || (header.identity().equals(owner) && header.number() >= entry.number()));
     }
 
-    /** A snapshot that cannot be recognized as a checkpoint may be a pack. */
+    /** Deletes the selected packs. Any snapshot that cannot be recognized as a checkpoint is treated as a pack. */
     private void deletePacks(StoreIndex index, Predicate<String> which) throws IOException {
         Set<String> checkpoints = new HashSet<>();
         index.files()
@@ -360,7 +371,7 @@ final class RepairAttempt {
     private List<Identity> salvageObjects(Store store) {
         StoreIndex index = index(store);
         Packs packs = index.leases().current();
-        // The cost of a gap is unknown, and grows with its length.
+        // The number of objects that a gap affects is unknown, so its length serves as the estimate.
         lostRecords.forEach((first, last) -> {
             long from = Math.max(first, packs.position() + 1);
             if (from <= last) {
@@ -396,7 +407,10 @@ final class RepairAttempt {
         return result.lost();
     }
 
-    /** Counts the objects that were created in a lost record, or before the first, and that nothing names. */
+    /**
+     * Counts the objects that no remaining record names, and that were created in a lost record or before the first
+     * record.
+     */
     private long countNameless(LogIndex log) {
         long count = 0;
         for (LoggedObject each : log.all()) {
@@ -415,7 +429,10 @@ final class RepairAttempt {
         }
     }
 
-    /** If no snapshot accounts for the pruned part of the journal, a lost record before the first one does. */
+    /**
+     * Marks the record before the first record of the journal as lost, if no snapshot accounts for the pruned part of
+     * the journal.
+     */
     private void markMissingStart() throws IOException {
         Verification found = Verification.of(folder);
         if (found.isDamaged() && !found.withPackedStart().isDamaged()) {

@@ -15,13 +15,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses how to repair a store. It stages each {@link RepairAttempt} in turn, and takes the first that loses nothing,
- * or else the one that loses least:
+ * Chooses how to repair a store. It stages each {@link RepairAttempt} in the following order, and chooses the first
+ * attempt that loses nothing, or else the attempt that loses least:
  *
  * <ol>
- *   <li>The store's own packs, with the files and records that its copies have intact.
- *   <li>Its packs from before the damaged one, if the journal still reaches back to them.
- *   <li>A restore of each complete copy, newest first, continued by the journal up to the store's last record.
+ *   <li>Keep the store's own packs, and add the files and records that are intact in its copies.
+ *   <li>Use only the packs that precede the damaged pack, if the journal still reaches back to them.
+ *   <li>Restore each complete copy, newest first, and apply the journal up to the store's last record.
  * </ol>
  */
 public final class StoreRepair {
@@ -30,7 +30,10 @@ public final class StoreRepair {
     private final @Nullable KeyProvider keys;
     private final boolean discardsOlder;
 
-    /** Unless it {@code discardsOlder}, the objects of a lost block continue from their older states. */
+    /**
+     * Creates a repair. Unless {@code discardsOlder} is true, the objects of a lost block continue from their older
+     * states.
+     */
     public StoreRepair(Folder store, GoodCopies copies, @Nullable KeyProvider keys, boolean discardsOlder) {
         this.store = store;
         this.copies = copies;
@@ -49,7 +52,10 @@ public final class StoreRepair {
         return plan.get(0);
     }
 
-    /** Plans the repair, and leaves its changes in a folder; that has to be the store's own for a commit. */
+    /**
+     * Plans the repair, and stages its changes in a folder. The plan can be committed only if that folder is the
+     * store's own folder.
+     */
     public RepairPlan stage(Folder staging) throws IOException {
         if (new UnfinishedRestore(store).note() != null) {
             throw new CannotException("A restore or repair of " + store + " was interrupted. Run it again first.");
@@ -82,7 +88,7 @@ public final class StoreRepair {
                 chosen = each;
             }
         }
-        // Each attempt has replaced the staged files of the one before.
+        // Stage the best attempt again, because each attempt has replaced the staged files of the previous attempt.
         return best.isLossless() ? best : Objects.requireNonNull(chosen.run(attempt(staging)));
     }
 

@@ -113,7 +113,9 @@ public final class State {
         return parts;
     }
 
-    /** Adds the elements. Those of a set are labelled by their value, since they have no index. */
+    /**
+     * Adds the elements of a collection. The elements of a set are labelled by their values, since they have no index.
+     */
     private void elements(StateNode.Elements list, Map<String, StateNode> parts) {
         boolean isSet = StateChanges.isSet(list.type());
         Map<String, Integer> uses = new HashMap<>();
@@ -123,7 +125,10 @@ public final class State {
         }
     }
 
-    /** Numbers the repetitions of a label, which {@code uses} counts. */
+    /**
+     * Adds a part, and appends a number to its label if the label is already in use. {@code uses} counts the uses of
+     * each label.
+     */
     private static void put(Map<String, StateNode> parts, Map<String, Integer> uses, String label, StateNode part) {
         if (parts.putIfAbsent(label, part) != null) {
             parts.put(label + "#" + (uses.merge(label, 1, Integer::sum) + 1), part);

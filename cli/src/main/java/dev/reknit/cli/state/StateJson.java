@@ -10,9 +10,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state as maps and lists for {@link Json}. An object has its class as {@code @type} before its fields; one that is referred to more than
- * once has a number as {@code @id}, and is {@code {"@ref": number}} in the other places. Lists and sets are arrays, maps are objects if
- * all keys are texts, numbers, truth values or constants, else arrays of pairs as {@code @entries}.
+ * Converts a state to maps and lists for {@link Json}. An object lists its class as {@code @type} before its fields. An
+ * object that is referenced more than once has a number as {@code @id}, and appears as {@code {"@ref": number}} in the
+ * other places. Lists and sets become arrays. A map becomes an object if all its keys are strings, numbers, booleans or
+ * constants, and otherwise an array of pairs in {@code @entries}.
  */
 public final class StateJson {
     private final State state;
@@ -28,7 +29,7 @@ public final class StateJson {
         return new StateJson(state).value(state.root());
     }
 
-    /** The parts of something that is none of the application's objects, such as the arguments of a call. */
+    /** Returns the children of a root that is not an application object, such as the arguments of a call. */
     public static Map<String, @Nullable Object> parts(State state) {
         StateJson json = new StateJson(state);
         Map<String, @Nullable Object> parts = new LinkedHashMap<>();

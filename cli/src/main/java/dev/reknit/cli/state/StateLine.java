@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Something in one line, {@code com.acme.Order(item = "tea", lines = ArrayList[1, 2])}, cut where it is long or deep.
+ * Formats a state on one line, such as {@code com.acme.Order(item = "tea", lines = ArrayList[1, 2])}. Long or deeply
+ * nested parts are truncated.
  */
 public final class StateLine {
     private static final int DEEPEST = 4;
@@ -21,7 +22,7 @@ public final class StateLine {
         this.state = state;
     }
 
-    /** The parts of the root, without its name. */
+    /** Formats the children of the root, without the root's name. */
     public static String of(State state) {
         StateLine line = new StateLine(state);
         line.parts(state.root(), 0);

@@ -30,12 +30,18 @@ final class BucketStore implements RateLimitStore {
     private final Duration timeout;
     private final ThreadPoolExecutor threads;
 
-    /** When the next permit of an empty bucket is due, so that a flood of rejected calls spares the back end. */
+    /**
+     * The time at which the next permit of each empty bucket is due, so that a flood of rejected calls does not reach
+     * the back end.
+     */
     private final Map<Demand, Long> exhaustedUntil = new ConcurrentHashMap<>();
 
     private volatile long lastAnswerNanos = System.nanoTime();
 
-    /** A bucket that cannot serve one weight may still serve a lower one. */
+    /**
+     * A bucket and a number of permits. The number is part of the key, because a bucket that cannot serve one weight
+     * may still serve a lower weight.
+     */
     private record Demand(String bucket, int weight) {}
 
     BucketStore(ProxyManager<String> buckets, Runnable housekeeping, Duration timeout) {
@@ -72,7 +78,8 @@ final class BucketStore implements RateLimitStore {
             }
             task.cancel(true);
             threads.remove(task);
-            // A back end that still answers others is overloaded. Treating that as an outage would lift the limit.
+            // A back end that still answers other requests is only overloaded. Treating the timeout as an outage would
+            // lift the limit.
             return lastAnswerNanos - began > timeout.toNanos() / 2
                     ? CompletableFuture.completedFuture(new Reservation(false, timeout))
                     : CompletableFuture.failedFuture(
@@ -94,7 +101,7 @@ final class BucketStore implements RateLimitStore {
     private Reservation ask(Demand demand, PermitRequest request) throws InterruptedException {
         long began = System.nanoTime();
         AtomicLong delay = new AtomicLong();
-        // The blocking API reserves a permit and then parks. This strategy only records for how long.
+        // The blocking API reserves a permit and then parks. This strategy records the wait time instead of parking.
         VerboseResult<Boolean> result = buckets.getProxy(demand.bucket(), () -> configuration(request))
                 .asBlocking()
                 .asVerbose()

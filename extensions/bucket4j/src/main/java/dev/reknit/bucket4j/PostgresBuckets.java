@@ -19,7 +19,10 @@ final class PostgresBuckets {
     private static final String TABLE = "reknit_rate_limit";
     private static final Duration KEEP_IDLE = Duration.ofMinutes(1);
 
-    /** A request adds at most one row, so deleting up to twice this many after this many requests keeps up. */
+    /**
+     * The number of requests between cleanups. A request adds at most one row, and a cleanup deletes up to twice this
+     * number of rows, so the cleanup keeps up.
+     */
     private static final int REQUESTS_PER_CLEANUP = 1_000;
 
     private final Environment environment = Environment.current();
