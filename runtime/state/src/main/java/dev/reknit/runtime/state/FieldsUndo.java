@@ -14,7 +14,7 @@ final class FieldsUndo extends Undo {
         long stamp = log.takeNumber();
         int level = (int) log.takeNumber();
         Tracked object = (Tracked) Objects.requireNonNull(log.takeReference());
-        // Another thread's stamp is not restored: its entry may be gone by now.
+        // A stamp of another thread is not restored, because that thread's log entry may no longer exist.
         object.reknit$undo(level, log.epochs().isOwn(stamp) ? stamp : 0, log);
     }
 

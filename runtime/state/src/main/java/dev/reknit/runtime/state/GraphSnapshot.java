@@ -110,7 +110,7 @@ final class GraphSnapshot extends Several {
         return objects;
     }
 
-    /** Whether nothing was found. */
+    /** Returns whether the snapshot contains no objects, saved or unsaved. */
     boolean isEmpty() {
         return objects == 0 && unsaved.isEmpty();
     }
@@ -191,7 +191,7 @@ final class GraphSnapshot extends Several {
                 asking.stream().filter(each -> !others.contains(each.object())).toList(), List.of(), 0);
     }
 
-    /** Returns the failures among the objects that depend on no others. */
+    /** Returns the restore failures of the objects whose contents do not depend on other objects. */
     List<RestoreFailure> independentDamages() {
         return new GraphSnapshot(independent, List.of(), 0).damages();
     }

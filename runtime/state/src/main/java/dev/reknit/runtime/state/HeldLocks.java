@@ -41,7 +41,7 @@ public abstract class HeldLocks {
         }
     };
 
-    /** With more locks than that, their keepers are looked up in a set. */
+    /** If more locks than this are held, their keepers are looked up in a set. */
     private static final int FEW = 8;
 
     private final List<InstanceLock> locks = new ArrayList<>(4);
@@ -49,7 +49,10 @@ public abstract class HeldLocks {
     /** The number of locks whose keepers are in the set. */
     private int gathered;
 
-    /** A lock does not keep its object alive, and a durable object that is collected would be loaded again. */
+    /**
+     * Keeps the locked objects reachable. A lock does not refer to its object, and a durable object that was garbage
+     * collected would be loaded again.
+     */
     private final List<Object> retained = new ArrayList<>();
 
     private long limitNanos;
@@ -82,7 +85,7 @@ public abstract class HeldLocks {
     protected void waitedInVain(long nanos, FaultToleranceException refused) {}
 
     /**
-     * Rejects new calls within this transaction, for a period in which their changes would belong to another one.
+     * Rejects new calls within this transaction. Used while their changes would belong to another transaction.
      *
      * @param why the reason and the remedy; null to admit calls again
      */
@@ -164,13 +167,13 @@ public abstract class HeldLocks {
     }
 
     /**
-     * Takes a lock that the caller releases again, unless a call holds it. Since this never waits for a call, it needs
-     * no place in the order of the locks.
+     * Acquires a lock temporarily, unless a call holds it; the caller must release the lock. This method never waits
+     * for a call, so it need not follow the lock order.
      *
-     * @param isBackground accepts the threads that are waited for
+     * @param isBackground identifies the background threads, which are the only ones that this method waits for
      * @param of names the object of the lock
-     * @return false if another thread or another unit holds the lock
-     * @throws LockTimeoutException if background work holds it for longer than the unit's lock timeout
+     * @return false if another thread or another transaction holds the lock
+     * @throws LockTimeoutException if background work holds the lock for longer than the transaction's lock timeout
      */
     public final boolean borrow(InstanceLock lock, Predicate<Thread> isBackground, Object of) {
         Clock clock = Environment.current().clock();
@@ -211,7 +214,10 @@ public abstract class HeldLocks {
         }
     }
 
-    /** Excludes the parts of durable objects, which their owner's lock guards. */
+    /**
+     * Returns whether an object is mutable state that needs its own lock. The parts of a durable object do not, because
+     * their owner's lock guards them.
+     */
     private static boolean isPlainState(Object object) {
         return HAS_STATE.get(object.getClass()) && !CopyRules.isStable(object) && Keeper.of(object) == null;
     }

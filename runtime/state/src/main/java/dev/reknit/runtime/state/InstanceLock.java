@@ -60,27 +60,30 @@ public final class InstanceLock extends ReentrantLock {
      */
     private transient volatile @Nullable HeldLocks holder;
 
-    /** Null unless several processes share the object. Set before other threads know the object. */
+    /**
+     * Coordinates calls across processes; null unless several processes share the object. Set before the object is
+     * published.
+     */
     private transient @Nullable Residence residence;
 
     private InstanceLock() {}
 
-    /** Returns null unless several processes share the object. */
+    /** Returns the coordinator of calls across processes, or null unless several processes share the object. */
     public @Nullable Residence residence() {
         return residence;
     }
 
-    /** Has each call bring the object to this process first. */
+    /** Sets the residence, through which each call first brings the object to this process. */
     public void residence(Residence own) {
         residence = own;
     }
 
-    /** Returns its place in the order in which atomic calls take their locks. */
+    /** Returns the position of this lock in the order in which atomic calls acquire their locks. */
     int rank() {
         return residence == null ? System.identityHashCode(this) : residence.rank();
     }
 
-    /** Returns whether the thread that has the lock waits for this one, directly or through others. */
+    /** Returns whether the owner of this lock is waiting for the current thread, directly or through other threads. */
     public boolean isOwnerWaitingForThisThread() {
         try (Waiter waiter = Waiter.begin(this::owner, () -> "waits for another process")) {
             return !waiter.circleOfWaiters().isEmpty();
@@ -181,7 +184,7 @@ public final class InstanceLock extends ReentrantLock {
                 listener.handedOut(result);
             }
         } catch (VirtualMachineError exhausted) {
-            // The call has to end. The next checkpoint compares it all the same.
+            // Ignored, because the call has to end. The next checkpoint compares the result anyway.
         }
     }
 
@@ -201,7 +204,7 @@ public final class InstanceLock extends ReentrantLock {
         try {
             log.afterwards(() -> {
                 listener.settled();
-                Reference.reachabilityFence(self); // Until now, a rollback may have to save it again.
+                Reference.reachabilityFence(self); // Before this point, a rollback may have to save the object again.
             });
         } catch (VirtualMachineError exhausted) {
             listener.takenBack();
@@ -309,7 +312,10 @@ public final class InstanceLock extends ReentrantLock {
         return await(false);
     }
 
-    /** Only application threads break a deadlock by throwing. Reknit's own threads wait until they have. */
+    /**
+     * Acquires the lock. Only application threads break a deadlock by throwing; Reknit's own threads keep waiting until
+     * an application thread has done so.
+     */
     private boolean await(boolean breaksDeadlock) {
         if (tryLock()) {
             return true;

@@ -36,7 +36,7 @@ final class InterimChanges {
         log.renewEpoch();
     }
 
-    /** Returns whether a nested replayable call has run, and this thread is not in one now. */
+    /** Returns whether a nested replayable call has run, and this thread is not currently inside such a call. */
     boolean isBetweenRepeatables() {
         return reported != IDLE && !log.isInRepeatable() && log.redo() == null;
     }
@@ -111,7 +111,7 @@ final class InterimChanges {
         metAgain = Set.of();
     }
 
-    /** The outermost scope has ended. */
+    /** Resets this instance. Called when the outermost scope has ended. */
     void clear() {
         if (reported != IDLE) {
             reported = IDLE;

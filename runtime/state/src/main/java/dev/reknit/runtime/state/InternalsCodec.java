@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the unwoven objects behind the fields of a library object. The store has them as one record, so the library
- * object has changed if any of them has, even while its own fields are the same.
+ * Copies the unwoven objects that the fields of a library object refer to. The store saves them together as one record,
+ * so the library object counts as changed if any of them has changed, even if its own fields have not.
  */
 final class InternalsCodec extends Codec<Object, List<Saved<?, ?>>> {
     static final InternalsCodec INSTANCE = new InternalsCodec();

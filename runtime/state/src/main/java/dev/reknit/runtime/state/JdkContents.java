@@ -55,7 +55,10 @@ final class JdkContents {
         }
     }
 
-    /** Draws from a copy, since a generator does not expose its state. */
+    /**
+     * Returns the next numbers of a generator, as a substitute for its inaccessible state. The numbers are drawn from a
+     * copy.
+     */
     private static String nextDraws(Random random) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {

@@ -72,7 +72,7 @@ public abstract class Keeper {
         }
     }
 
-    /** Unique among the keepers in use. Each load of an object takes one, so they wrap around. */
+    /** Unique among the keepers in use. Each load of an object consumes an id, so the ids eventually wrap around. */
     private final long id;
 
     /**
@@ -178,7 +178,9 @@ public abstract class Keeper {
         }
     }
 
-    /** Returns the keeper of a claim, if that is another one, is in use, and has numbered the object. */
+    /**
+     * Returns the keeper of a claim if it is not this keeper, is in use, and has numbered the object; otherwise null.
+     */
     private @Nullable Keeper otherOwner(long claim) {
         long other = keeper(claim);
         if (other == id || (claim & NUMBERS) == 0 || (other == gone && LAST.get() <= KEEPERS)) {
@@ -263,7 +265,10 @@ public abstract class Keeper {
         }
     }
 
-    /** Notifies the other keepers that may have an object, after a call on this one's state has changed it. */
+    /**
+     * Notifies the other keepers whose states may contain an object, after a call on this keeper's state has changed
+     * it.
+     */
     public final void notifyOthers(Object part) {
         if (part instanceof Marked marked ? isShared(marked) : sharesUnmarked) {
             for (Keeper each : all(part)) {
@@ -308,7 +313,10 @@ public abstract class Keeper {
         ALL.computeIfPresent(id, (any, known) -> known.refersTo(this) ? null : known);
     }
 
-    /** Retires this keeper, and runs a task that gives its objects a new state. Those writes are no lost changes. */
+    /**
+     * Retires this keeper, and runs a task that fills its objects with new state. The task's writes are not reported as
+     * lost changes.
+     */
     public final void retireAndRefill(Runnable refill) {
         retire();
         Boolean before = Orphans.REFILLING.get();
@@ -626,7 +634,7 @@ public abstract class Keeper {
         return (claim & ~FLAGS) >>> NUMBER_BITS;
     }
 
-    /** Returns null if the keeper is closed or not in use. */
+    /** Returns the keeper with this id, or null if that keeper is closed or not in use. */
     static @Nullable Keeper open(long id) {
         Keeper keeper = find(id);
         return keeper == null || keeper.isClosed() ? null : keeper;

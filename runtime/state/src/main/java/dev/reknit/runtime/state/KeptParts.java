@@ -65,7 +65,9 @@ final class KeptParts {
         this.owners = owners;
     }
 
-    /** Decided once for each class, since a failing {@code instanceof} with an interface is slow. */
+    /**
+     * The kind of a class. It is computed once per class, since a failing {@code instanceof} with an interface is slow.
+     */
     private enum Kind {
         VALUE,
         WOVEN,
@@ -115,14 +117,20 @@ final class KeptParts {
         }
     }
 
-    /** Whether a search can find anything. The holder is an object, or a class for its static fields. */
+    /**
+     * Returns whether a search of a holder can find any part. The holder is an object, or a class if its static fields
+     * are to be searched.
+     */
     static boolean mayBeIn(Object holder) {
         return holder instanceof Class
                 || holder instanceof Proxy
                 || !REFERENCES.get(holder.getClass()).ofInstances().isEmpty();
     }
 
-    /** Returns the parts near a holder. It does not look into a durable object, whose methods have barriers. */
+    /**
+     * Returns the parts that a bounded search finds from a holder. The search does not enter durable objects, because
+     * their methods have barriers.
+     */
     static List<Object> in(Object holder, List<StateParts> owners) {
         KeptParts search = new KeptParts(owners);
         if (holder instanceof Class<?> type) {
@@ -197,7 +205,7 @@ final class KeptParts {
                 }
             }
         } catch (RuntimeException changing) {
-            // Another thread uses the service.
+            // Another thread is changing the service's collection; skip the remaining elements.
         }
     }
 

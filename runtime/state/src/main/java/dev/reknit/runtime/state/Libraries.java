@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * of every checkpointed class. Thread-safe.
  */
 final class Libraries {
-    /** Second parts of package names that many owners share. */
+    /** Second segments of package names that many organizations share. */
     private static final Set<String> SHARED = Set.of(
             "ac",
             "apache",
@@ -121,7 +121,10 @@ final class Libraries {
                 && !dropsTransients(type);
     }
 
-    /** A serializable class that writes only its other fields, such as a proxy, keeps caches and services in them. */
+    /**
+     * Returns whether a serializable class writes only its non-transient fields, as a proxy does. Such a class keeps
+     * caches and services, not state, in its transient fields.
+     */
     private static boolean dropsTransients(Class<?> type) {
         return Serializable.class.isAssignableFrom(type)
                 && !Externalizable.class.isAssignableFrom(type)
@@ -134,8 +137,8 @@ final class Libraries {
     }
 
     /**
-     * Returns whether an object is a library's session, client or pool. Its transient fields lead to infrastructure that
-     * other threads share.
+     * Returns whether an object is a library's session, client or pool. Its transient fields lead to infrastructure
+     * that other threads share.
      */
     static boolean isResource(Object object) {
         return object instanceof AutoCloseable
@@ -143,7 +146,10 @@ final class Libraries {
                 && isLibrary(object.getClass());
     }
 
-    /** Barriers see every use of a library object that is a known part, so a call need not copy it when it begins. */
+    /**
+     * Returns whether an object is a library object that is a known part of the state. Barriers see every use of such
+     * an object, so a call need not copy it in advance.
+     */
     static boolean isCopiedOnUse(Object object, @Nullable CommitListener owner) {
         if (owner == null || !hasLibraryState(object.getClass())) {
             return false;

@@ -49,7 +49,9 @@ record LockOwner(long waitsFor, @Nullable String lock, String text) {
                 && trace[0].getClassName().equals("java.lang.Object");
     }
 
-    /** Whether it waits for the monitor of an object, to enter it or in {@link Object#wait()}. */
+    /**
+     * Returns whether the thread waits for the monitor of an object, either to enter it or in {@link Object#wait()}.
+     */
     boolean isAt(Object object) {
         return (object.getClass().getName() + '@' + Integer.toHexString(System.identityHashCode(object))).equals(lock);
     }

@@ -48,7 +48,7 @@ final class LockWait {
 
     private final HolderLimit limit;
 
-    /** The owner, if it is blocked on a monitor that the JVM does not name. */
+    /** The owner of the lock, if it is blocked on a monitor that the JVM does not identify; otherwise null. */
     private @Nullable Thread suspect;
 
     private long suspectedSince;

@@ -47,7 +47,7 @@ final class LogScope extends Scope {
     /** Whether this is the scope of a journaled call. */
     private boolean repeatable;
 
-    /** Whether its changes are in a redo record. */
+    /** Whether this scope's changes have been written to a redo record. */
     private boolean committed;
 
     private final Compensations compensations = new Compensations();
@@ -57,7 +57,7 @@ final class LogScope extends Scope {
     /** Remembers the parameters that were already searched, since a lambda gets the same ones repeatedly. */
     private @Nullable Wrappers wrappers;
 
-    /** Null until something is touched. */
+    /** The touches of this scope; null until the first object is touched. */
     private @Nullable ScopeTouches touches;
 
     /** In verification mode, the state that a rollback must restore; otherwise null. */
@@ -164,7 +164,7 @@ final class LogScope extends Scope {
         }
     }
 
-    /** A transaction keeps its locks, so its enclosing scopes must also restore a durable object first locked here. */
+    /** Copies the state to verify. Enclosing scopes get a newly locked durable object too: a transaction keeps it. */
     private void expect(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
         List<DeepCopy> copies = new ArrayList<>();
         expected = copies;
@@ -186,8 +186,8 @@ final class LogScope extends Scope {
     }
 
     /**
-     * Copies the untracked state in the arguments of an atomic call. The call has locked its woven arguments, and with
-     * them the parts of durable ones, so all of these can be rolled back.
+     * Copies the untracked state in the arguments of an atomic call. The call has locked its woven arguments, and
+     * thereby the parts of the durable arguments, so all this state can be rolled back.
      */
     private void copyLocked(@Nullable Object self, @Nullable Object[] arguments) {
         copyPartsOf(self, arguments);
@@ -271,7 +271,7 @@ final class LogScope extends Scope {
         }
     }
 
-    /** Copies an accessed object and its contents. A running call's iterators are skipped: it is just iterating. */
+    /** Copies an accessed object and its contents, except for the iterators that a running call is using. */
     void copy(Object object) {
         Set<Object> known = copied;
         if (known != null && known.contains(object)) {
@@ -316,8 +316,8 @@ final class LogScope extends Scope {
     }
 
     /**
-     * Discards the touches of this scope and those within it, unless a touched part has changed. Another call can then
-     * change the parts without being undone by a rollback of this one.
+     * Discards the touches of this scope and of its nested scopes, unless a touched part has changed. Another call can
+     * then change those parts, and a rollback of this scope does not undo its changes.
      */
     boolean discardUnchangedTouches() {
         if (touches != null && (log.isBusy() || touches.hasChangedPart())) {
@@ -356,7 +356,7 @@ final class LogScope extends Scope {
                 withTouches(ScopeTouches::report);
                 withTouches(ScopeTouches::retainReported);
             } catch (VirtualMachineError exhausted) {
-                // The scope has to end. Replay repeats the change, and the comparison of a checkpoint finds it.
+                // The scope must end. Replay repeats the unreported change, and a checkpoint finds it by comparison.
             }
         }
     }
@@ -598,7 +598,7 @@ final class LogScope extends Scope {
                 log.touches().resolve(this);
             });
         } catch (RuntimeException | VirtualMachineError unresolved) {
-            // The known parts are restored all the same.
+            // Ignored: the objects that are already known to be parts are still restored.
         }
         return touches().toRestore(referencesBefore);
     }
@@ -748,7 +748,7 @@ final class LogScope extends Scope {
         }
     }
 
-    /** Returns null while the scope is closed. */
+    /** Returns the plan of the call, or null while the scope is closed. */
     @Nullable
     CheckpointPlan plan() {
         return plan;

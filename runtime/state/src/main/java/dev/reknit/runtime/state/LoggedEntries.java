@@ -156,7 +156,10 @@ final class LoggedEntries {
         return oldest;
     }
 
-    /** The woven objects that entries from a mark on refer to, which includes the removed ones. */
+    /**
+     * Returns the woven objects that the entries from a log position on refer to, including objects that were removed
+     * from the state.
+     */
     List<Object> holders(int from) {
         List<Object> holders = new ArrayList<>();
         for (int i = from; i < log.mark(); i++) {

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** For maps of all kinds. */
+/** The codec for maps of all kinds. */
 final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object>, MapCodec.Entries> {
     /** Keys and values, in the order of iteration. */
     record Entries(@Nullable Object[] keys, @Nullable Object[] values) {}

@@ -12,7 +12,7 @@ final class Orphans {
 
     private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
-    /** Whether this thread is giving an object a new state. */
+    /** Whether this thread is currently filling an object with new state. */
     static final ThreadLocal<Boolean> REFILLING = ThreadLocal.withInitial(() -> false);
 
     private Orphans() {}

@@ -32,13 +32,16 @@ final class PartWalk implements Codec.References {
     private boolean opaque;
     private long work;
 
-    /** How far code may write. */
+    /** How far from an object the code that receives it may write. */
     enum Depth {
-        /** To the object, or to the one that it is a view of. */
+        /** The code may write to the object, or to the underlying object if it is a view. */
         OBJECT,
-        /** Also to the objects that it refers to, up to woven ones and tracked collections. */
+        /**
+         * The code may also write to the objects reachable from the object, stopping at woven objects and tracked
+         * collections.
+         */
         UNTRACKED,
-        /** To everything reachable. */
+        /** The code may write to everything reachable from the object. */
         ALL
     }
 
@@ -67,7 +70,7 @@ final class PartWalk implements Codec.References {
         }
     }
 
-    /** How many references it has followed. */
+    /** Returns the number of references that the walk has followed. */
     long work() {
         return work;
     }
@@ -76,7 +79,7 @@ final class PartWalk implements Codec.References {
         return seen;
     }
 
-    /** Whether it has met a view that hides its source, which may be any part. */
+    /** Returns whether the walk has found a view that hides its source. That source may be any part. */
     boolean isOpaque() {
         return opaque;
     }
@@ -120,7 +123,10 @@ final class PartWalk implements Codec.References {
         }
     }
 
-    /** Leaves out the durable objects, which many services refer to: each call would copy the whole state. */
+    /**
+     * Adds the parts that a holder has retained. Durable objects are left out: many services refer to them, so each
+     * call would copy the whole state.
+     */
     private void addKept(Object holder) {
         for (Object each : KeptParts.in(holder, owners)) {
             if (owners.stream().noneMatch(owner -> owner.root() == each)) {

@@ -31,7 +31,10 @@ public final class PoolOrder {
         OTHER,
         /** An atomic call that begins its own transaction. */
         ATOMIC,
-        /** The same for a method that has never returned, so that nothing is known of the pools that it needs. */
+        /**
+         * An atomic call that begins its own transaction, of a method that has never returned yet. The pools that it
+         * needs are therefore unknown.
+         */
         FIRST_ATOMIC
     }
 
@@ -42,9 +45,9 @@ public final class PoolOrder {
      */
     public interface Pool {
         /**
-         * Reserves a connection for this thread's call, if that may need one. A failure of the pool is not thrown.
+         * Reserves a connection for this thread's call, if the call may need one. A failure of the pool is not thrown.
          *
-         * @return a task that returns the connection unless the call has used it; null if nothing was reserved
+         * @return a task that gives the connection back unless the call has used it; null if nothing was reserved
          */
         @Nullable
         Runnable reserve(Site method, Call call);
@@ -84,7 +87,9 @@ public final class PoolOrder {
         return plan.site();
     }
 
-    /** Opens the scope of a call. If it is the outermost, reserves its connections first, until the scope ends. */
+    /**
+     * Opens the scope of a call. An outermost call first reserves its connections, and keeps them until the scope ends.
+     */
     public static Scope open(Site method, Call call, Supplier<Scope> opener) {
         if (!UndoLog.isOutside()) {
             return opener.get();

@@ -27,7 +27,7 @@ public record RandomPosition(long seed, boolean waits, int steps) {
     private static final long ADDEND = 0xB;
     private static final long MASK = (1L << 48) - 1;
 
-    /** Two numbers of 53 bits, each made in two steps. */
+    /** The generator steps for two random numbers of 53 bits, each of which takes two steps. */
     private static final int STEPS_FOR_TWO = 4;
 
     private static final int MAX_STEPS = 1 << 22;
@@ -101,7 +101,7 @@ public record RandomPosition(long seed, boolean waits, int steps) {
         return square >= 1 || square == 0 ? Double.NaN : other * StrictMath.sqrt(-2 * StrictMath.log(square) / square);
     }
 
-    /** From -1 to 1. */
+    /** Converts two successive seeds to a number between -1 and 1. */
     private static double between(long high, long low) {
         return 2 * (((high >>> 22 << 27) + (low >>> 21)) * 0x1.0p-53) - 1;
     }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * A part of the state that was not restored.
  *
  * @param reason the reason, for messages
- * @param cause the exception from capturing or restoring it, or null
- * @param uncertain whether it may be unchanged: it was never captured, so that is unknown
+ * @param cause the exception from capturing or restoring the part, or null
+ * @param uncertain whether the part was never captured, so that it is unknown whether it has changed
  */
 record RestoreFailure(
         ObjectPath place, String reason, @Nullable Throwable cause, boolean uncertain) {
@@ -34,7 +34,7 @@ record RestoreFailure(
         return new RestoreFailure(part.place(), part.reason(), part.cause(), true);
     }
 
-    /** The paths on one line; empty for none. */
+    /** Returns the paths of the failures on one line, or an empty string if there are no failures. */
     static String paths(List<RestoreFailure> damages) {
         return damages.isEmpty() ? "" : list(damages, each -> each.place().toString());
     }
@@ -56,8 +56,8 @@ record RestoreFailure(
     }
 
     /**
-     * Attaches a rollback failure to the exception that caused the rollback. The first one is attached even if that
-     * exception already has many suppressed ones.
+     * Attaches a rollback failure to the exception that caused the rollback. The first rollback failure is attached
+     * even if that exception already has many suppressed exceptions.
      */
     static void attach(Throwable failure, Throwable broken) {
         try {
@@ -71,7 +71,7 @@ record RestoreFailure(
                 failure.addSuppressed(broken);
             }
         } catch (Throwable full) {
-            // No memory or stack even for that.
+            // There is not even enough memory or stack to attach the failure.
         }
     }
 

@@ -62,10 +62,10 @@ final class Rollback {
     }
 
     /**
-     * Restores the touches that are newer than all entries up to a mark.
+     * Restores the touches that were made at or after a log position.
      *
-     * @param count how many of the list are not restored yet
-     * @return how many are left
+     * @param count the number of touches at the start of the list that are not restored yet
+     * @return the number of touches that remain to be restored
      */
     int restore(List<Touch> touched, int count, int mark) {
         int left = count;
@@ -75,7 +75,8 @@ final class Rollback {
         if (left < count) {
             List<Saved<?, ?>> contents = new ArrayList<>();
             touched.subList(left, count).forEach(each -> contents.addAll(each.before));
-            GraphSnapshot snapshot = new GraphSnapshot(contents, List.of(), 1); // The changed ones count as entries.
+            GraphSnapshot snapshot =
+                    new GraphSnapshot(contents, List.of(), 1); // Changed objects are counted via their entries.
             ofTouches.add(snapshot);
             restore(snapshot);
         }

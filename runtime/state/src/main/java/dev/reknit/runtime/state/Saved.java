@@ -2,7 +2,7 @@ package dev.reknit.runtime.state;
 
 import org.jspecify.annotations.Nullable;
 
-/** The saved contents of one object, or the part of them that one codec is for. */
+/** The saved contents of one object, or the part of the contents that one codec handles. */
 final class Saved<T, S> {
     private final Codec<T, S> codec;
     private final T object;
@@ -75,7 +75,7 @@ final class Saved<T, S> {
         }
     }
 
-    /** Rehashes a table if necessary, and returns whether it was. */
+    /** Rehashes a table if necessary, and returns whether it was rehashed. */
     boolean settle() {
         try {
             return codec.settle(object);

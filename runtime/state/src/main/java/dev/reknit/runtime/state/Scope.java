@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call of a checkpointed method, from entry to exit. The thread that {@linkplain CheckpointGate#open opened} the
- * scope calls exactly one of the ending methods, once. These do not throw unless they say so, or the call has changed
- * an object that no longer accepts changes; the call is rolled back then.
+ * scope calls exactly one of the methods that end it, once. Those methods throw only where documented, or if the call
+ * has changed an object that no longer accepts changes; in that case the call is rolled back.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

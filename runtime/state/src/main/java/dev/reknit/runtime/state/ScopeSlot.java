@@ -36,7 +36,10 @@ final class ScopeSlot {
     private static final byte UP = 1;
     private static final byte UP_FOR_EVER = 2;
 
-    /** This many fruitless lookups cost about as much as clearing the flag and setting it again. */
+    /**
+     * The number of lookups without a log after which the flag is cleared. That many lookups cost about as much as
+     * clearing the flag and setting it again.
+     */
     static final int PATIENCE = 16;
 
     /** Marks a position that no thread has claimed. */
@@ -51,7 +54,7 @@ final class ScopeSlot {
 
     private final @Nullable Thread thread;
 
-    /** Null while there is no scope, and while one is rolled back: nothing is logged then. */
+    /** The thread's log; null while no scope is open and during a rollback, when nothing is logged. */
     @Nullable
     UndoLog active;
 

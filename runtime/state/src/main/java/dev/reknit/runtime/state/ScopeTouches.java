@@ -19,8 +19,8 @@ final class ScopeTouches {
     private final List<Touch> recent = new ArrayList<>(4);
 
     /**
-     * The objects seen by a traversal of the whole states of {@code coveredOwners} owners. Later traversals stop at
-     * them.
+     * The objects seen by a traversal of the entire state of each locked durable object; {@code coveredOwners} is the
+     * number of those durable objects. Later traversals stop at these objects.
      */
     private Set<Object> covered = Set.of();
 
@@ -78,7 +78,7 @@ final class ScopeTouches {
         return work;
     }
 
-    /** Reports the changes since the last journaled call, before the next one. */
+    /** Reports the changes made since the last journaled call. Called before the next journaled call. */
     void reportRecent() {
         for (Touch each : recent) {
             each.restoreIdentity();
@@ -166,11 +166,12 @@ final class ScopeTouches {
     }
 
     /**
-     * The touches that a rollback restores, the oldest first.
+     * Returns the touches that a rollback restores, the oldest first.
      *
-     * <p>A failed call within a journaled one leaves its unlogged changes to that call: replay has to reach the state
-     * that was acknowledged, also by a release that could not roll them back. An object with an older entry is restored
-     * by that entry in any case.
+     * <p>If a call fails within a journaled call, its unlogged changes are not rolled back, but become part of the
+     * journaled call. The reason is that replay must reach the acknowledged state, even if that state was acknowledged
+     * by a release that could not roll such changes back. An object that has an older log entry is restored by that
+     * entry in any case.
      */
     List<Touch> toRestore(int from) {
         List<Touch> restored = new ArrayList<>(all);

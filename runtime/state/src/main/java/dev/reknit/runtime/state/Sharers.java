@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The {@linkplain Keeper keepers} that may have an object besides its owner, each with its claim: the mark that it
- * would give the object. Objects are held weakly and by identity. The caller holds the keepers' lock for the object.
+ * The {@linkplain Keeper keepers}, other than the owner, whose states may contain an object. Each is stored with its
+ * claim: the mark that it would give the object. Objects are held weakly and by identity. The caller holds the keepers'
+ * lock for the object.
  *
  * <p>This class is separate so that Caffeine is loaded only when an object is first moved or shared.
  */
@@ -28,7 +29,7 @@ final class Sharers {
         }
     }
 
-    /** Returns 0 if the keeper has none. */
+    /** Returns a keeper's claim on an object, or 0 if it has none. */
     static long claim(Object object, long keeper) {
         Map<Long, Long> claims = CLAIMS.getIfPresent(object);
         return claims == null ? 0 : claims.getOrDefault(keeper, 0L);

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Decides which objects belong to the state of one durable object, so that a rollback leaves caches, metrics and
  * services alone. Used with the object's lock held.
  *
- * <p>Checkpoints know all parts except the unmarked ones that journaled calls have added since. Only a search of the
- * state distinguishes those from objects outside of it. It is put off until a rollback needs the answer, or until the
- * copies of an object have cost as much as the search will.
+ * <p>Checkpoints know all parts, except the unmarked objects that journaled calls have added since the last checkpoint.
+ * Only a search of the state can distinguish such new parts from objects outside the state. The search is deferred
+ * until a rollback needs the answer, or until copying an object has cost as much as the search would.
  *
  * @hidden Internal; not part of the API.
  */
@@ -28,7 +28,7 @@ public abstract class StateParts {
     private boolean assumedOutside;
     private boolean joined;
 
-    /** Whether an object belongs to a state; in the order of certainty that it does. */
+    /** Whether an object belongs to a state. The constants are in increasing order of certainty that it belongs. */
     enum Membership {
         OUTSIDE,
         UNKNOWN,
@@ -50,10 +50,10 @@ public abstract class StateParts {
     /** Whether an object is known to be a part without a search. */
     protected abstract boolean isKnown(Object object);
 
-    /** Whether there may be other parts. */
+    /** Returns whether the state may have parts that are not known without a search. */
     protected abstract boolean mayHaveUnknown();
 
-    /** Whether this thread is in the body of a journaled call, also as a standby. */
+    /** Returns whether this thread is in the body of a journaled call, including one that a standby replays. */
     protected abstract boolean isInJournaledCall();
 
     /** Whether the object logs commands, or may be replaying older ones. */
@@ -92,7 +92,7 @@ public abstract class StateParts {
         return any;
     }
 
-    /** Notes that a call has waited for work of other threads; returns false if that was known. */
+    /** Notes that a call has waited for the work of other threads. Returns false if this was already noted. */
     final boolean markJoined() {
         boolean first = !joined;
         joined = true;
@@ -128,8 +128,8 @@ public abstract class StateParts {
      * Searches the state for unknown parts.
      *
      * @param removed objects that the running call may have removed from the state
-     * @param wanted objects that count as outside the state if they are not found, except those first seen in this
-     *     call, which may still add them
+     * @param wanted objects that count as outside the state if they are not found. Objects first seen in this call are
+     *     exempt, because the call may still add them to the state
      */
     final void search(List<Object> removed, List<Object> wanted, Object call) {
         PartWalk walk = new PartWalk(List.of(this), PartWalk.Depth.ALL, Set.of(), (part, layout, certain) -> {
@@ -168,7 +168,7 @@ public abstract class StateParts {
         return false;
     }
 
-    /** The membership in any of several states. */
+    /** Returns the most certain membership that an object has in any of several states. */
     static Membership membership(List<StateParts> owners, Object object) {
         Membership best = Membership.OUTSIDE;
         for (int i = 0; i < owners.size() && best != Membership.PART; i++) {

@@ -4,7 +4,10 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.util.Objects;
 
-/** The untracked collections behind the views that woven code keeps, which the JDK does not reveal. Thread-safe. */
+/**
+ * Maps the views that woven code stores to their underlying untracked collections, which the JDK does not expose.
+ * Thread-safe.
+ */
 final class StoredViews {
     /** The values are weak, because a map refers to its key set. */
     private static final Cache<Object, Object> SOURCES = Caffeine.newBuilder()

@@ -19,7 +19,8 @@ final class SynchronizedViews {
     };
 
     private static final class Sources {
-        // In a class of its own, so that Caffeine is loaded only if it is needed. An element may refer to the view.
+        // Held in a separate class, so that Caffeine is loaded only if it is needed. The values are weak, because an
+        // element may refer to the view.
         static final Cache<Object, Object> CACHE = Caffeine.newBuilder()
                 .weakKeys()
                 .weakValues()

@@ -71,7 +71,7 @@ public final class TouchLog {
         }
     }
 
-    /** A method outside of the JDK is about to be called on an object, or on a class that has static state. */
+    /** Called before a method outside the JDK is invoked on an object, or on a class that has static state. */
     public static void calling(@Nullable Object receiver, @Nullable UndoLog log) {
         if (log != null && receiver != null && !hasBarriers(receiver)) {
             log.touches().touch(receiver, PartWalk.Depth.UNTRACKED);
@@ -82,28 +82,31 @@ public final class TouchLog {
         }
     }
 
-    /** Work is about to be handed to another thread, where barriers have no log. */
+    /** Called before work is handed to another thread, where barriers have no log. */
     public static void forking(@Nullable UndoLog log) {
         if (log != null) {
             log.touches().forking();
         }
     }
 
-    /** The thread is about to wait for another one. If it has forked work, the writes of that belong to the call. */
+    /**
+     * Called before this thread waits for another thread. If the call has forked work, the writes of that work belong
+     * to the call.
+     */
     public static void joining(@Nullable UndoLog log) {
         if (log != null) {
             log.touches().joining();
         }
     }
 
-    /** Code is about to use a stored iterator or the like, which may write to any part. */
+    /** Called before code uses a stored iterator or a similar cursor, which may write to any part. */
     public static void usingCursor(@Nullable UndoLog log) {
         if (log != null) {
             log.touches().compareAllAtCommit();
         }
     }
 
-    /** Code has obtained a view of a collection, and may keep it. Called outside of scopes, too. */
+    /** Called when code has obtained a view of a collection, which it may store. Also called outside of scopes. */
     public static void viewed(@Nullable Object view, Object source) {
         if (view != null && TypeRules.isJdk(view.getClass())) {
             StoredViews.add(view, source);
@@ -121,7 +124,7 @@ public final class TouchLog {
             if (Closures.isCapturing(argument)) {
                 log.touches().compareAllAtCommit();
             } else if (argument instanceof Runnable || argument instanceof Callable || argument instanceof Supplier) {
-                log.touches().forking(); // The callee may submit it, and return a future.
+                log.touches().forking(); // The callee may submit the argument as a task, and return a future.
             }
         }
     }
@@ -206,7 +209,10 @@ public final class TouchLog {
         return log != null && !hasBarriers(code) && code != Function.identity();
     }
 
-    /** Looks the log up, since a stream may run later or on another thread. */
+    /**
+     * Touches an argument and returns it. The log is looked up each time, since a stream may run later or on another
+     * thread.
+     */
     private static <T> T passed(T argument) {
         passing(argument, null, UndoLog.current());
         return argument;

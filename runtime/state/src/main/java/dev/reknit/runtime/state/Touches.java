@@ -19,17 +19,18 @@ import org.jspecify.annotations.Nullable;
  * Finds the changes that one thread makes to durable objects through code without barriers: reflection, libraries, and
  * the JDK's mutable classes when they are reached through an index or a view.
  *
- * <p><b>Idea.</b> Before such code gets an object, woven code <i>touches</i> it ({@link TouchLog}), which copies the
- * parts that the code can reach. A commit compares the copies and appends an entry to the undo log for each part that
- * differs. A rollback restores them in turn with the entries of the log.
+ * <p><b>Idea.</b> Before such code receives an object, woven code <i>touches</i> the object ({@link TouchLog}), which
+ * copies the parts that the code can reach. A commit compares the parts with their copies, and appends an entry to the
+ * undo log for each part that differs. A rollback restores the copies and undoes the log entries in a single sequence,
+ * newest first.
  *
- * <p><b>The copies are not entries.</b> The hash of a journaled call is made of its entries, and their number decides
- * which of them an inner scope drops. Kept {@linkplain ScopeTouches beside the log}, touches leave that hash as it is
- * for classes woven without them.
+ * <p><b>The copies are not entries.</b> The hash of a journaled call is computed from its entries, and the number of
+ * entries decides which ones an inner scope drops. Touches are kept {@linkplain ScopeTouches outside the log}, so that
+ * the hash is the same as for classes that were woven without touches.
  *
- * <p><b>Cost.</b> A touch costs the size of what is reachable. An object that is passed again is walked again, since
- * it may refer to other parts by then. Once the walks of a scope have cost as much as the whole state, that is copied,
- * and later walks stop at once.
+ * <p><b>Cost.</b> The cost of a touch is proportional to the size of the reachable objects. An object that is passed
+ * again is walked again, since it may refer to other parts by then. Once the walks of a scope have cost as much as
+ * walking the whole state, the whole state is copied, and later walks stop immediately.
  */
 final class Touches {
     /** A touch that visits this many references is reported as expensive. */
@@ -40,7 +41,9 @@ final class Touches {
     /** The last objects that were created or copied in the epoch {@link #skippedIn}, as a ring. */
     private final @Nullable Object[] skipped = new @Nullable Object[4];
 
-    /** The unwoven receivers whose kept parts were copied in that epoch; null if there are none. */
+    /**
+     * The unwoven receivers whose retained parts were copied in the epoch {@code skippedIn}; null if there are none.
+     */
     private @Nullable Set<Object> searched;
 
     private long skippedIn;
@@ -158,7 +161,10 @@ final class Touches {
         }
     }
 
-    /** Discards the search results: code is changing an untracked object, and may pass a part to a service that way. */
+    /**
+     * Discards the search results. Called when code changes an untracked object, because the change may make a part
+     * reachable from a service.
+     */
     void forgetSearches() {
         searched = null;
     }

@@ -18,7 +18,7 @@ final class TypeRules {
 
     /** The types to which a rule applies besides the named one. */
     enum Reach {
-        /** None. */
+        /** The rule applies to no other types. */
         EXACT,
         /** Subtypes in the JDK that have no rule of their own. */
         JDK,

@@ -536,7 +536,10 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** Releases the lock of a call whose scope could not be opened, and completes an outermost one. */
+    /**
+     * Releases the lock of a call whose scope could not be opened. If that was the outermost call, also runs its
+     * completion.
+     */
     void notOpened(InstanceLock lock, int heldBefore) {
         lock.leave(heldBefore);
         if (completion != null && unit == null && depth() == 0) {
@@ -554,7 +557,10 @@ public final class UndoLog extends EntryStack {
         afterwards.add(task);
     }
 
-    /** As {@link #afterwards}, for this thread, whose last scope may have been closed a moment ago. */
+    /**
+     * Defers a task like {@link #afterwards}, in this thread's log. May be called just after the thread's last scope
+     * has closed.
+     */
     public static void afterScopes(Runnable task) {
         ofThread().afterwards(task);
     }
@@ -583,7 +589,7 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** Whether a scope with this number is open around the innermost one. */
+    /** Returns whether an open scope with this epoch encloses the innermost scope. */
     boolean isOpen(long number) {
         return scopes.depth() > 1 && scopes.epochOf(scopes.lastUpTo(number)) == number;
     }
@@ -614,8 +620,8 @@ public final class UndoLog extends EntryStack {
     }
 
     /**
-     * Prepares a thread's call on an object to be overtaken by another call. Returns false if it has changed or logged
-     * anything. The thread must be blocked on a monitor that the caller holds.
+     * Prepares another thread's call on an object to be overtaken. Returns false if that call has already changed or
+     * logged anything. The thread must be blocked on a monitor that the caller holds.
      */
     static boolean tryOvertake(Thread thread, InstanceLock lock) {
         UndoLog log = ScopeSlot.of(thread);
@@ -684,7 +690,7 @@ public final class UndoLog extends EntryStack {
         return LOGS.get().busy;
     }
 
-    /** Which arrays were written in this scope. */
+    /** Returns the record of the arrays that were written in this scope. */
     ArrayMarks arrays() {
         return arrays;
     }
@@ -739,7 +745,10 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** The hash of a command covers its copies, and must not change between releases. */
+    /**
+     * Returns whether an open scope belongs to an object whose calls may be replayed. The hash of a replayed command
+     * includes its copies, so the set of copies must not change between releases.
+     */
     private boolean mayBeReplayed() {
         for (int i = 0; i < depth(); i++) {
             CommitListener listener = scope(i).listener();

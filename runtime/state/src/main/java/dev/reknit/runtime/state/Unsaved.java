@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A part of the state that could not be captured, and will not be restored.
  *
- * @param reason why not, to follow "cannot be captured: "
- * @param cause what reading it threw; null if it was not tried
+ * @param reason the reason, worded to follow "cannot be captured: "
+ * @param cause the exception from reading the part; null if no read was attempted
  */
 record Unsaved(
         Object object,

@@ -18,7 +18,7 @@ public final class Verification {
 
     private static final String PROPERTY = "reknit/verify";
 
-    /** Null if the property has an invalid value. */
+    /** The level that the system property sets; null if the property has an invalid value. */
     private static final @Nullable Level OF_PROCESS = parse(System.getProperty(PROPERTY, "false"));
 
     private static final Map<Environment, Level> OF_TESTS = new ConcurrentHashMap<>();
@@ -47,7 +47,7 @@ public final class Verification {
         };
     }
 
-    /** Sets the level of an environment, in place of the system property, until the result is closed. */
+    /** Sets the level of an environment, overriding the system property, until the returned binding is closed. */
     public static synchronized Environment.Binding enable(Environment environment, Level level) {
         OF_TESTS.put(environment, level);
         anywhere = true;

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches the arguments of one call for untracked objects, through records, lambdas, arrays and JDK containers. No
- * barrier sees the objects that code takes out of these. The fields of any other class are read only for the argument
- * itself, since a service may lead to the whole application.
+ * barrier sees the objects that code takes out of such wrappers. The fields of an object of any other class are read
+ * only if that object is the argument itself, since a service may lead to the whole application.
  */
 final class Wrappers {
     /** The maximum number of objects examined per argument, nearest first. */

@@ -38,13 +38,15 @@ public interface WrittenValues {
     /** Returns whether a change to a copied object should be reported. */
     boolean followsCopied(Object object);
 
-    /** Reports that such an object differs from its copy. */
+    /** Reports that a copied object whose changes are followed differs from its copy. */
     void changed(Object copied);
 
     /** Returns whether changes to the fields of a copied object should be reported. */
     boolean followsFields(Object holder);
 
-    /** Reports that a field of such an object differs from its copy. Primitives are boxed. */
+    /**
+     * Reports that a field of a copied object whose fields are followed differs from its copy. Primitives are boxed.
+     */
     void replaced(Object holder, @Nullable Object old, @Nullable Object now);
 
     /**

@@ -14,7 +14,7 @@ final class Advice {
     static String on(Throwable failure) {
         String describe = describe(failure);
         if (failure instanceof RemoteFolder.UnavailableException) {
-            return describe; // Its message already has a remedy.
+            return describe; // The exception's message already includes a remedy.
         }
         String known = describe.toLowerCase(Locale.ROOT);
         if (known.contains("no space left") || known.contains("not enough space") || known.contains("quota")) {

@@ -98,7 +98,7 @@ public final class BackupFileWriter implements AutoCloseable {
             closed = true;
             try (file;
                     blocks) {
-                // Closes both, even if one of them throws.
+                // Closes the blocks and the file, even if closing one of them throws.
             } catch (UncheckedIOException e) {
                 throw e.getCause();
             }

@@ -21,7 +21,8 @@ final class Batch {
     private long next;
 
     /**
-     * While the batch is written: the end of its bytes. {@link #written} is the number of the last record handed out.
+     * The end offset of the batch's bytes, while the batch is being written. {@link #written} is the number of the last
+     * record handed out for writing.
      */
     private int end;
 

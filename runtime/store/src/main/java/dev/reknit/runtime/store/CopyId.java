@@ -7,9 +7,9 @@ import java.nio.file.NoSuchFileException;
 import java.util.HexFormat;
 
 /**
- * The file that distinguishes a restored or copied store from its original, with which it shares the journal's id. It
- * has one line: the journal's id, then a blank and a random id if the folder holds a copy. A store without the file is
- * an original.
+ * The file that distinguishes a restored or copied store from its original, since both have the same journal id. The
+ * file has one line: the journal's id, followed by a space and a random id if the folder holds a copy. A store without
+ * the file is an original.
  */
 final class CopyId {
     static final String FILE = "copy-id";
@@ -18,13 +18,19 @@ final class CopyId {
 
     private CopyId() {}
 
-    /** Returns the id of a copy; empty for an original. A damaged file yields another id, and never that of an original. */
+    /**
+     * Returns the id of a copied store, or an empty string for an original. A damaged file yields a different id, but
+     * never the empty id of an original.
+     */
     static String of(Folder folder) throws IOException {
         String line = read(folder);
         return line.isEmpty() || line.matches("\\p{XDigit}{16}\n") ? "" : line;
     }
 
-    /** Records that the store in a folder is an original, unless it is known as a copy, before a restore replaces it. */
+    /**
+     * Records that the store in a folder is an original, unless it is already marked as a copy. Called before a restore
+     * replaces the store.
+     */
     static void keep(Folder folder) throws IOException {
         long journal = StoreLayout.id(folder);
         if (journal != 0 && read(folder).isEmpty()) {
@@ -32,7 +38,10 @@ final class CopyId {
         }
     }
 
-    /** Gives a new id to the store that was written into a folder, unless it has replaced a state of itself. */
+    /**
+     * Assigns a new copy id to the store that was written into a folder, unless the folder previously held the same
+     * journal.
+     */
     static void assign(Folder folder) throws IOException {
         String journal = hex(StoreLayout.id(folder));
         if (!read(folder).startsWith(journal)) {
@@ -40,7 +49,7 @@ final class CopyId {
         }
     }
 
-    /** Durably makes {@link #of} return an id that it has returned for another folder. */
+    /** Durably sets the id of a folder to one that {@link #of} has returned for another folder. */
     static void set(Folder folder, String id) throws IOException {
         if (!of(folder).equals(id)) {
             write(folder, id.isEmpty() ? original(StoreLayout.id(folder)) : id);

@@ -23,7 +23,10 @@ public interface DirectAccess {
     /** Returns a reader for one thread that will read most of the records which are durable now, in any order. */
     LogRanges bufferedLog(long maxBytes);
 
-    /** Returns the records of the log that damage has destroyed: the last position of each range, by its first. */
+    /**
+     * Returns the ranges of log records that damage has destroyed, as a map from the first position of each range to
+     * its last.
+     */
     default NavigableMap<Long, Long> lostRecords() {
         return Collections.emptyNavigableMap();
     }
@@ -45,7 +48,7 @@ public interface DirectAccess {
     /** Returns the offset of the first intact record of a snapshot from an offset on; -1 if there is none. */
     long findRecord(Snapshot snapshot, long from);
 
-    /** Returns whether a snapshot is encrypted as a new one would be. */
+    /** Returns whether a snapshot is encrypted with the key that a new snapshot would use. */
     default boolean hasCurrentKey(Snapshot snapshot) {
         return true;
     }

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The highest fencing token under which a store was written, for each lock and leader role. A holder normally detects
- * an expired lease by its own clock. If its machine was paused, the store rejects it, provided that a later holder has
- * written.
+ * The highest fencing token under which a store was written, for each lock and leader role. A lease holder normally
+ * detects an expired lease by its own clock. If its machine was paused, the store rejects its writes, provided that a
+ * later holder has written.
  *
- * <p>All keyed locks share one token, which bounds the memory. Holders of different keys overlap, so that token fences
- * only those that took their lock before this process read the store. From then on no other process writes, and within
- * this process the holders of a key are sequential.
+ * <p>All keyed locks share one token, which bounds the memory. Holders of different keys overlap in time, so the shared
+ * token fences only the holders that took their lock before this process read the store. From then on no other process
+ * writes, and within this process the holders of a key are sequential.
  *
  * <p>A token is a journal record that precedes the first record written under it, so it needs no extra fsync. Users of
  * the store do not see these records. Thread-safe.
@@ -42,8 +42,8 @@ final class FencingTokens {
     private volatile long keyedFloor;
 
     /**
-     * Whether each key has a token, until its record is pruned. An object of a shared store needs that, because it
-     * moves while the holders of different keys overlap.
+     * Whether each key has its own token, which is kept until its record is pruned. An object of a shared store needs
+     * separate tokens, because it moves between processes while the holders of different keys overlap.
      */
     private final boolean byKey;
 
@@ -141,8 +141,8 @@ final class FencingTokens {
     }
 
     /**
-     * Rewrites the tokens before a position at which the journal is about to be pruned, and waits until all are
-     * durable.
+     * Appends again the tokens whose records precede the position up to which the journal is about to be pruned, and
+     * waits until all are durable.
      */
     void carry(long before) {
         long last = 0;

@@ -19,8 +19,8 @@ public interface Folder extends AutoCloseable {
     /**
      * Creates an empty file.
      *
-     * @param name without any separator
-     * @throws java.nio.file.FileAlreadyExistsException if there is one of that name; it is as it was
+     * @param name the file name, without any separator
+     * @throws java.nio.file.FileAlreadyExistsException if a file of that name exists; that file is unchanged
      */
     DataFile create(String name) throws IOException;
 

@@ -28,7 +28,10 @@ final class FolderAccess implements DirectAccess {
     private final NavigableMap<Long, Long> lost = new ConcurrentSkipListMap<>();
     private final AtomicInteger idleFiles = new AtomicInteger();
 
-    /** Keeps a reader from pairing the offsets of a segment with the file that an erasure has put in its place. */
+    /**
+     * Prevents a reader from using the old offsets of a segment with the new file by which an erasure has replaced the
+     * segment.
+     */
     private final ReadWriteLock replacing = new ReentrantReadWriteLock();
 
     private volatile boolean keepsFilesOpen = true;
@@ -42,7 +45,7 @@ final class FolderAccess implements DirectAccess {
         private volatile @Nullable SegmentOffsets offsets;
         private boolean closed;
 
-        /** For a segment, the bytes of all earlier ones since the store was opened. */
+        /** For a segment, the total size of all earlier segments, counted since the store was opened. */
         private long bytesBefore;
 
         Source(FileHeader.Kind kind, long number, @Nullable SegmentOffsets offsets) {
@@ -58,7 +61,9 @@ final class FolderAccess implements DirectAccess {
             return offsets;
         }
 
-        /** Does no I/O, since the log's writer calls it. */
+        /**
+         * Returns the approximate size of the log up to a position. Performs no I/O, since the log's writer calls it.
+         */
         long bytesUpTo(long position) {
             SegmentOffsets known = offsets;
             return bytesBefore + (known == null ? 0 : known.floor(position));
@@ -99,7 +104,7 @@ final class FolderAccess implements DirectAccess {
         this.secrets = secrets;
     }
 
-    /** Adds a segment; without offsets, its first reader scans it. */
+    /** Adds a segment. If no offsets are given, the first reader of the segment scans it to find them. */
     void addSegment(long first, @Nullable SegmentOffsets offsets) {
         Source added = new Source(FileHeader.Kind.SEGMENT, first, offsets);
         Map.Entry<Long, Source> floor = segments.floorEntry(first);

@@ -20,16 +20,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Locks a folder through an operating system lock on a file in it. The file describes the holder. The lock ends with
- * the process, however that exits, so it never becomes stale.
+ * the process, however the process exits, so it never becomes stale.
  *
- * <p>POSIX releases a process's lock as soon as the process closes any descriptor of the file, as an application does
- * that copies its own store. Three more measures cover that: <ul> <li>A process does not open the file again while it
- * holds the lock ({@link #HELD}). If a copy of this class in another class loader does open it, that descriptor is
- * never closed ({@link #UNCLOSABLE}). <li>The holder empties the file on release. A process that gets the lock and
- * finds another one in the file checks whether that one is alive, and if so, leaves the folder to it. The file also
- * records its own identity, so its contents are ignored in a copy of the folder. <li>A holder on another machine or in
- * another container cannot be checked. The new process takes the folder and records itself in the file. The old holder
- * detects that before its next write, and again before it acknowledges anything ({@link #checkHeld}). </ul>
+ * <p>POSIX releases a process's lock as soon as the process closes any descriptor of the file, which happens when an
+ * application copies its own store. Three more measures cover that case:
+ *
+ * <ul>
+ *   <li>A process does not open the file again while it holds the lock ({@link #HELD}). If a copy of this class in
+ *       another class loader does open it, that descriptor is never closed ({@link #UNCLOSABLE}).
+ *   <li>The holder empties the file on release. A process that acquires the lock and finds another process named in the
+ *       file checks whether that process is alive, and if so, does not take the folder. The file also records its own
+ *       identity, so its contents are ignored in a copy of the folder.
+ *   <li>A holder on another machine or in another container cannot be checked. The new process takes the folder and
+ *       records itself in the file. The old holder detects the takeover before its next write, and again before it
+ *       acknowledges anything ({@link #checkHeld}).
+ * </ul>
  */
 final class FolderLock {
     static final String NAME = "lock";

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A store in a folder: a {@link Log} and {@link Snapshots} beside each other ({@code docs/format.md}). */
 public final class FolderStore implements Store {
-    /** The file that marks the folder of a standby, which is not opened. */
+    /** The file that marks the folder of a standby. Such a folder cannot be opened as a store. */
     public static final String STANDBY = "standby";
 
     /** The size of the first segment of a configured store, which may never need more. */
@@ -43,7 +43,8 @@ public final class FolderStore implements Store {
     /**
      * Opens or creates the store in a folder. As {@link #open(Path, FolderStoreSettings)}.
      *
-     * @param folder belongs to the store from now on, which closes it with itself, or if it cannot be opened
+     * @param folder is owned by the store from now on; it is closed when the store is closed, or if the store cannot be
+     *     opened
      */
     public static FolderStore open(Folder folder, FolderStoreSettings settings) {
         return open(folder, settings, IoThread.executor());
@@ -54,8 +55,9 @@ public final class FolderStore implements Store {
     }
 
     /**
-     * Opens a store as it is configured. A new one starts with a small segment, unless it is shipped: an empty segment is
-     * replaced if the first record does not fit, which a replica cannot follow.
+     * Opens a store as it is configured. A new store starts with a small segment, unless its journal is shipped to a
+     * replica: an empty segment is replaced if the first record does not fit, and a replica cannot follow that
+     * replacement.
      *
      * @hidden Internal; not part of the API.
      */
@@ -78,7 +80,7 @@ public final class FolderStore implements Store {
             Snapshots snapshots = Snapshots.open(folder, new SnapshotForm(secrets, settings.compression()));
             Snapshot newest = snapshots.newest();
             if (Log.isMissing(folder)) {
-                check(folder, newest, 0); // Before one is begun.
+                check(folder, newest, 0); // Check before a new log is created.
             }
             try {
                 log = Log.open(folder, settings.log(), 0, Reading.of(secrets), preparation, firstSegmentBytes);
@@ -115,7 +117,10 @@ public final class FolderStore implements Store {
         }
     }
 
-    /** Nothing is written to a store before all that it builds on is safe in its log, so no crash explains that. */
+    /**
+     * Throws if the newest snapshot is ahead of the log. A snapshot is written only after all records that it covers
+     * are durable in the log, so no crash can cause that.
+     */
     static void check(Folder folder, @Nullable Snapshot newest, long last) {
         if (newest != null && newest.position() > last) {
             String text = "it is at position " + newest.position() + ", and the journal ends at " + last
@@ -208,7 +213,7 @@ public final class FolderStore implements Store {
     @Override
     public List<String> unreadable() {
         try {
-            Set<String> unknown = new HashSet<>(folder.list()); // Before and after: snapshots come and go meanwhile.
+            Set<String> unknown = new HashSet<>(folder.list()); // List twice: snapshots may come and go meanwhile.
             snapshots().forEach(each -> unknown.remove(each.file()));
             return folder.list().stream()
                     .filter(each -> each.contains(Repair.ASIDE)

@@ -32,7 +32,7 @@ final class Frame {
     /** The type of the mark that ends a cleanly closed log. All records before it are durable. */
     static final int CLOSED = 255;
 
-    /** Forms: see {@link FileCipher} and {@link Packer}. */
+    /** The flags for the form of a record's data: see {@link FileCipher} and {@link Packer}. */
     static final int ENCRYPTED = 1;
 
     static final int COMPRESSED = 2;
@@ -101,15 +101,15 @@ final class Frame {
     }
 
     /**
-     * Whether the checksum of the record at an index, which is in the buffer as a whole, is right. Moves the position,
-     * and the limit to the end of the buffer.
+     * Returns whether the record at an index has the correct checksum. The whole record must be in the buffer. Changes
+     * the position, and sets the limit to the end of the buffer.
      */
     static boolean holds(ByteBuffer buffer, int at, int salt, CRC32C scratch) {
         int stored = buffer.clear().getInt(at + CHECKSUM);
         return stored == (checksum(buffer, at, at + HEADER + length(buffer, at), scratch) ^ salt);
     }
 
-    /** Leaves the position at the end, and the limit as it was. */
+    /** Computes the checksum of a record. Leaves the buffer's position at {@code end}, and its limit unchanged. */
     private static int checksum(ByteBuffer buffer, int at, int end, CRC32C scratch) {
         int limit = buffer.limit();
         scratch.reset();
@@ -126,7 +126,7 @@ final class Frame {
         return buffer.getLong(at + SEQUENCE);
     }
 
-    /** The last record that was known to be safe when this one was written. */
+    /** Returns the number of the last record that was known to be durable when the record at an index was written. */
     static long safe(ByteBuffer buffer, int at) {
         return sequence(buffer, at) - buffer.getInt(at + PLACE);
     }

@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** The records in one file, one after the other. Not safe for use by several threads. */
+/** Iterates over the records in one file. Not thread-safe. */
 final class Frames {
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(4 << 10);
 
@@ -19,7 +19,7 @@ final class Frames {
     private int at;
     private int length;
 
-    /** The window's buffer, and another view of it, whose position and limit are free. */
+    /** The window's buffer, and a second view of it whose position and limit may be changed freely. */
     private ByteBuffer buffer;
 
     private ByteBuffer view;
@@ -39,7 +39,9 @@ final class Frames {
         nextSequence = first;
     }
 
-    /** Goes on to the next record. Where there is none that is valid and has the next number, nothing changes. */
+    /**
+     * Advances to the next record. Returns false and changes nothing if no valid record with the next number follows.
+     */
     boolean next() throws IOException {
         if (!stands(nextOffset) || Frame.sequence(buffer, at) != nextSequence) {
             return false;
@@ -49,7 +51,7 @@ final class Frames {
         return true;
     }
 
-    /** Goes on to the next valid record with a number below a limit, skipping any damage. */
+    /** Advances to the next valid record with a number below a limit, skipping any damage. */
     boolean nextIntact(long limit) throws IOException {
         for (long offset = nextOffset; offset >= 0; offset = dirty(offset + Long.BYTES)) {
             int header = load(offset, Frame.HEADER);

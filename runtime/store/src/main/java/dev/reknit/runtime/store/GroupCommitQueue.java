@@ -64,7 +64,9 @@ final class GroupCommitQueue {
 
     private int awaitedBefore;
 
-    /** The number of waiting threads in the last round. Once as many have arrived, the batch is written. */
+    /**
+     * The number of waiting threads in the last round. The batch is written as soon as this many threads have arrived.
+     */
     private int expected = 1;
 
     /** The maximum wait for the expected threads, which is short compared with an fsync. */
@@ -72,7 +74,7 @@ final class GroupCommitQueue {
 
     private boolean closed;
 
-    /** Whether the last record is a caller's. Only then is the clean-shutdown marker written. */
+    /** Whether the last record was appended by a caller. The clean-shutdown marker is written only in that case. */
     private boolean unmarked;
 
     GroupCommitQueue(Batch one, Batch other, int mostBytes, long next, boolean unmarked, BooleanSupplier outage) {
@@ -109,7 +111,10 @@ final class GroupCommitQueue {
         }
     }
 
-    /** During an outage new calls are rejected, and those that have begun must not block until it ends. */
+    /**
+     * Returns whether a full batch may grow further. During an outage new calls are rejected, and calls that have
+     * already begun must not block until the outage ends.
+     */
     private boolean mayOverflow() {
         return outage.getAsBoolean() && filling.bytes() - mostBytes < OVERFLOW_BYTES;
     }

@@ -77,14 +77,18 @@ final class GrowingSegments {
         }
     }
 
-    /** A snapshot without any log would look like a damaged store. */
+    /**
+     * Creates the first segment if there is none, because a snapshot without any log would look like a damaged store.
+     */
     void beginIfMissing() throws IOException {
         if (firsts.isEmpty()) {
             current = begin(0);
         }
     }
 
-    /** Replaces the last segment if that has no records. */
+    /**
+     * Creates a segment with room for the needed bytes. It replaces the last segment if that segment has no records.
+     */
     private Segment begin(int needed) throws IOException {
         int usual = SMALLEST << Math.min(DOUBLINGS, firsts.size() / 4);
         int bytes = Math.min(settings.segmentBytes(), Math.max(usual, FileHeader.BYTES + needed));

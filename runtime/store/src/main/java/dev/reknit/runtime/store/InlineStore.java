@@ -45,9 +45,9 @@ public final class InlineStore implements Store {
     private boolean closed;
 
     /**
-     * Opens the store in a folder, which it closes with itself.
+     * Opens the store in a folder. Closing the store closes the folder.
      *
-     * @throws StoreException if it is damaged or cannot be read; the folder stays open
+     * @throws StoreException if the store is damaged or cannot be read; the folder stays open
      */
     public InlineStore(RemoteFolder folder, FolderStoreSettings form) {
         this.folder = folder;
@@ -118,7 +118,7 @@ public final class InlineStore implements Store {
     public void hasten(long position) {
         if (durable < position) {
             BACKGROUND.execute(() -> {
-                if (writing.isLocked()) { // Waiting for it would hold up the commits of other objects.
+                if (writing.isLocked()) { // Waiting for the lock would delay the commits of other objects.
                     commitLater(Math.max(settings.delayNanos(Durability.ASYNC), 1_000_000));
                 } else {
                     tryCommit();
@@ -167,7 +167,7 @@ public final class InlineStore implements Store {
         return batch;
     }
 
-    /** Does nothing once the store has failed. Throws only for an outage. */
+    /** Runs a write action, unless the store has failed. Throws only for an outage. */
     private void write(IoThread.Action action) {
         writing.lock();
         try {

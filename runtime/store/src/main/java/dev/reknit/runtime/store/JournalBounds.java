@@ -9,13 +9,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The empty file whose name states the oldest and the newest segment of a journal, such as {@code
- * journal-1-4711.bounds}. The segments themselves reveal a gap between them, but not the loss of either end.
+ * An empty file whose name states the oldest and the newest segment of a journal, such as
+ * {@code journal-1-4711.bounds}. The segments themselves reveal a gap between them, but not the loss of either end.
  *
- * <p>Invariant, also after a crash: the journal covers at least the stated range. So a new segment is durable before
- * the name includes it, and the name excludes a segment durably before that is pruned. A rename is atomic, and a name
- * cannot be truncated. A folder without the file promises nothing: earlier releases did not write it, and its own loss
- * loses no data. A {@link RemoteFolder} has none, since a database does not lose single files.
+ * <p>Invariant, also after a crash: the journal covers at least the stated range. So a new segment is made durable
+ * before the name includes it, and the name durably excludes a segment before that segment is pruned. A rename is
+ * atomic, and a name cannot be truncated. A folder without the file is not checked: earlier releases did not write the
+ * file, and losing it loses no data. A {@link RemoteFolder} has no such file, since a database does not lose single
+ * files.
  *
  * <p>An instance maintains the file for an open journal. Thread-safe.
  */
@@ -24,7 +25,7 @@ final class JournalBounds {
 
     private final Folder folder;
 
-    /** Null if the folder has no such file. */
+    /** The range that the file's name states; null if the folder has no such file. */
     private @Nullable Range stated;
 
     /** The first positions of the oldest and of the newest segment. */
@@ -56,7 +57,8 @@ final class JournalBounds {
         List<String> names = in(folder);
         while (!names.isEmpty()) {
             List<Flaw> flaws = flaws(names, Segments.in(folder));
-            // A listing is not atomic. It counts only if the owner has not moved the bounds meanwhile.
+            // A listing is not atomic, so the flaws are valid only if the store's owner has not changed the bounds
+            // meanwhile.
             List<String> later = flaws.isEmpty() ? names : in(folder);
             if (later.equals(names)) {
                 return flaws;
@@ -74,7 +76,10 @@ final class JournalBounds {
         }
     }
 
-    /** A file copy of a running store may have several names. Only the range that all of them state is required. */
+    /**
+     * Returns a flaw for each missing end. A file-by-file copy of a running store may have several bounds files; only
+     * the range that all of them include is required.
+     */
     private static List<Flaw> flaws(List<String> names, List<Long> segments) {
         long oldest = 0;
         long newest = Long.MAX_VALUE;

@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a damaged journal readable without discarding any intact record. Each damaged or missing segment is rewritten
- * from its own remains and from copies of the store. A mark stands in for each record that none of them has, so all
- * positions keep their meaning. For one use by one thread, on a store that nobody has open.
+ * from its own intact records and from copies of the store. A placeholder replaces each record that is found in none of
+ * these sources, so all positions keep their meaning. An instance is used once, by one thread, on a store that nobody
+ * has open.
  */
 final class JournalRepair {
-    /** So many marks fit into a segment. */
+    /** The maximum number of placeholders that fit into a segment. */
     private static final long MAX_MARKS = 1 << 22;
 
     /** A snapshot whose first record has this type is a pack: it replaces the whole journal up to its position. */
@@ -38,7 +39,7 @@ final class JournalRepair {
     private final @Nullable FileHeader typical;
     private final long id;
 
-    /** The newest position of a snapshot, which must not be used again. */
+    /** The highest position that a snapshot covers. Positions up to it must not be used again. */
     private final long reach;
 
     private final NavigableMap<Long, Long> lost = new TreeMap<>();
@@ -46,7 +47,7 @@ final class JournalRepair {
     private boolean isEndKnown = true;
     private long last;
 
-    /** Unless it {@code writes}, it only determines the result. */
+    /** Creates a repair. If {@code writes} is false, the repair only computes its result, and changes nothing. */
     JournalRepair(Folder folder, List<Folder> copies, StoreEncryption secrets, boolean writes) throws IOException {
         this.folder = folder;
         this.copies = copies;
@@ -71,7 +72,8 @@ final class JournalRepair {
             if (packed == 0 || trial.own.isEmpty() || trial.own.first() == 0) {
                 return false;
             }
-            // A segment far beyond the others blocks a store that an earlier release has not finished repairing.
+            // An earlier release marks an unfinished repair with a segment numbered far beyond the others; leave such a
+            // store alone.
             if (!StoreLayout.isSegment(Segments.name(trial.own.last())) || hasLaterFormat(folder)) {
                 return false;
             }
@@ -89,7 +91,10 @@ final class JournalRepair {
         }
     }
 
-    /** The same for one segment of an open journal that is no longer written to. */
+    /**
+     * Repairs one segment of an open journal if all its damage is in records that packs replace, and returns whether it
+     * did. The segment must no longer be written to.
+     */
     static boolean discardCompactedDamage(
             Folder folder, long first, long following, StoreEncryption secrets, FolderAccess readers)
             throws IOException {
@@ -146,7 +151,7 @@ final class JournalRepair {
         return best;
     }
 
-    /** Returns null if the segment is missing or has no header. */
+    /** Returns the header of a segment, or null if the segment is missing or has no valid header. */
     static @Nullable FileHeader header(Folder folder, long first) throws IOException {
         try (DataFile file = folder.open(Segments.name(first))) {
             return FileHeader.readCorrected(file, FileHeader.Kind.SEGMENT, first);
@@ -215,7 +220,9 @@ final class JournalRepair {
         }
     }
 
-    /** Returns whether the file shows where its records end. */
+    /**
+     * Adds the records of the store's own segment to a merge. Returns whether that file shows where its records end.
+     */
     private boolean addOwn(SegmentMerge merge, long first) throws IOException {
         if (!own.contains(first)) {
             return false;
@@ -254,7 +261,7 @@ final class JournalRepair {
         try {
             merge.add(copy.open(Segments.name(first)));
         } catch (IOException | StoreException missingOrDamaged) {
-            // The next copy may have the rest. Records that none has are reported as lost.
+            // The next copy may have the remaining records. Records that no copy has are reported as lost.
         }
     }
 
@@ -277,8 +284,8 @@ final class JournalRepair {
     }
 
     /**
-     * Returns whether a journal and an older copy have the same history as far as they overlap. A store that was restored to an
-     * earlier moment keeps its id, but has other records at the same positions.
+     * Returns whether a journal and an older copy have the same history as far as they overlap. A store that was
+     * restored to an earlier moment keeps its id, but has other records at the same positions.
      */
     static boolean agree(Folder one, Folder other) throws IOException {
         FileHeader ones = typicalHeader(one);
@@ -290,7 +297,8 @@ final class JournalRepair {
             return false;
         }
         if (Segments.in(other).get(0) > Collections.max(Segments.in(one))) {
-            // A clone may have gone further. The store itself has not, unless it misses its newest segments.
+            // The other journal begins after this one ends. It is then a clone that has advanced further, unless this
+            // store has lost its newest segments.
             return !JournalBounds.check(one).isEmpty();
         }
         for (long first : new TreeSet<>(Segments.in(one)).descendingSet()) {
@@ -338,7 +346,10 @@ final class JournalRepair {
         }
     }
 
-    /** An erasure replaces a record by a mark, or shortens it. */
+    /**
+     * Returns whether two records are equal, allowing for an erasure, which replaces a record with a marker or shortens
+     * it.
+     */
     private static boolean isSameUnlessErased(Frames one, Frames other) {
         return one.type() == Frame.CLOSED
                 || other.type() == Frame.CLOSED

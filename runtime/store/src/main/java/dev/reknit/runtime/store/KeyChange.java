@@ -29,7 +29,7 @@ final class KeyChange {
         return files;
     }
 
-    /** Leaves out damaged headers, which verification reports. */
+    /** Returns the headers of all data files. Damaged headers are left out, because verification reports them. */
     private static List<FileHeader> headers(Folder folder) throws IOException {
         List<FileHeader> headers = new ArrayList<>();
         for (FileHeader.Kind kind : List.of(FileHeader.Kind.SEGMENT, FileHeader.Kind.SNAPSHOT)) {
@@ -40,7 +40,7 @@ final class KeyChange {
                         headers.add(header);
                     }
                 } catch (NoSuchFileException pruned) {
-                    // The store is in use.
+                    // The store is in use, and its owner has deleted the file.
                 }
             }
         }

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Supplies the keys of an encrypted store. New files use the current key; older files stay readable while their key is
- * available. {@link KeyRing} comes with the runtime; another is found by {@link java.util.ServiceLoader}, has a public
- * constructor without parameters, and is chosen by the name of its class:
+ * available. {@link KeyRing} is the built-in provider. Any other provider is found by {@link java.util.ServiceLoader},
+ * needs a public no-argument constructor, and is selected by its class name:
  * {@code reknit.store.<name>.encryption=com.acme.VaultKeys}.
  *
  * <p>Called from several threads, whenever a file is created or opened. An exception while the journal starts a new

@@ -18,9 +18,9 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys parsed from lines {@code id = key}, the key 32 bytes in Base64 as {@code openssl rand -base64 32} gives them.
- * Commas can separate the entries too. The last one is the current key. A line that begins with {@code #} is a comment.
- * Immutable.
+ * Keys parsed from lines of the form {@code id = key}. Each key is 32 bytes in Base64, as printed by {@code openssl
+ * rand -base64 32}. Entries may also be separated by commas. The last entry is the current key. A line that begins with
+ * {@code #} is a comment. Immutable.
  */
 public final class KeyRing implements KeyProvider {
     private static final int KEY_BYTES = 32;

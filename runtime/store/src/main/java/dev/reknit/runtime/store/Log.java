@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Log implements AutoCloseable {
     private final Folder folder;
 
-    /** The folder as the writer sees it. */
+    /** The folder that the writer thread uses. For a remote folder, this is a view that waits out outages. */
     private final Folder written;
 
     private final LogSettings settings;
@@ -99,7 +99,10 @@ public final class Log implements AutoCloseable {
         thread.start();
     }
 
-    /** As {@link #open(Folder, LogSettings, long, RecordReader)}, without a reader, wherever the log begins. */
+    /**
+     * Opens the log like {@link #open(Folder, LogSettings, long, RecordReader)}, but without reading its records, and
+     * at whatever position it begins.
+     */
     public static Log open(Folder folder, LogSettings settings) {
         return open(folder, settings, 0, Reading.NOTHING, IoThread.executor());
     }
@@ -192,7 +195,7 @@ public final class Log implements AutoCloseable {
         return position;
     }
 
-    /** As {@link #awaitDurable(long, Durability)} of {@link Durability#SYNC}. */
+    /** Waits until a record is durable, like {@link #awaitDurable(long, Durability)} with {@link Durability#SYNC}. */
     public void awaitDurable(long position) {
         awaitDurable(position, Durability.SYNC);
     }
@@ -262,7 +265,7 @@ public final class Log implements AutoCloseable {
         return waiters.safe();
     }
 
-    /** The first position that can be read, if there is a record. */
+    /** Returns the first position that can be read, provided that the log has a record. */
     public long first() {
         return firsts.first();
     }
@@ -300,7 +303,7 @@ public final class Log implements AutoCloseable {
             for (long first : firsts.headSet(kept)) {
                 access.deleteSegment(first);
                 firsts.remove(first);
-                folder.sync(); // If a crash undid this deletion but not the next, the gap would be damage.
+                folder.sync(); // A crash must not undo this deletion but keep the next: the gap would be damage.
             }
         } catch (IOException e) {
             throw new StoreException("Cannot prune the journal in " + folder + ": " + Advice.on(e) + ".", e);
@@ -343,7 +346,10 @@ public final class Log implements AutoCloseable {
         }
     }
 
-    /** A crash must not bring back a deleted snapshot, or the former bounds, without the segments that they need. */
+    /**
+     * Makes earlier deletions and renames durable. A crash must not bring back a deleted snapshot, or the former
+     * bounds, without the segments that they need.
+     */
     private void makeDeletionsSafe() throws IOException {
         folder.sync();
     }

@@ -6,9 +6,9 @@ import java.time.Duration;
 /**
  * The settings of a journal.
  *
- * @param segmentBytes the size of a segment, 512 to 268,435,456, a multiple of 8; a record with its header of 24 bytes
- *     has to fit in one behind the segment's header of 64
- * @param batchBytes how many bytes may wait to be written before appending waits, too; 64 to 268,435,456
+ * @param segmentBytes the size of a segment, 512 to 268,435,456, a multiple of 8; a segment must have room for its own
+ *     header of 128 bytes, and for a record with its header of 24 bytes
+ * @param batchBytes the number of unwritten bytes at which appending blocks; 64 to 268,435,456
  * @param groupDelay how long a record of {@link Durability#GROUP} waits at most for concurrent calls, 0 s to 1 min
  * @param asyncDelay how long a record of {@link Durability#ASYNC} waits to be fsynced, 0 s to 1 min
  */
@@ -18,7 +18,7 @@ public record LogSettings(int segmentBytes, int batchBytes, Duration groupDelay,
     private static final int MIN_BATCH = 64;
     private static final Duration LONGEST_DELAY = Duration.ofMinutes(1);
 
-    /** Segments of 16 MiB, batches of 8 MiB, 1 ms and 10 ms. */
+    /** The defaults: segments of 16 MiB, batches of 8 MiB, a group delay of 1 ms, and an async delay of 10 ms. */
     public static final LogSettings DEFAULTS =
             new LogSettings(16 << 20, 8 << 20, Duration.ofMillis(1), Duration.ofMillis(10));
 

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.store;
 
 /**
- * The bytes of a log that are not durable yet, for a caller that writes them to a {@link RemoteFolder} in a transaction
- * of its own. Tails may overlap, and have the same bytes where they do. If the transaction fails, nothing needs to be
- * done: the log writes them itself. Thread-safe.
+ * The bytes of a log that are not durable yet, for a caller that writes them to a {@link RemoteFolder} in its own
+ * transaction. Tails may overlap; the overlapping bytes are identical. If the transaction fails, nothing needs to be
+ * done, because the log writes the bytes itself. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -43,9 +43,10 @@ public final class LogTail {
     }
 
     /**
-     * Acknowledges the records.
+     * Acknowledges the records as durable.
      *
-     * @param ifFirst runs before that, unless another write has made them all durable already; must not block
+     * @param ifFirst runs before the acknowledgement, unless another write has already made all the records durable;
+     *     must not block
      */
     public void committed(Runnable ifFirst) {
         staged.committed(this, ifFirst);

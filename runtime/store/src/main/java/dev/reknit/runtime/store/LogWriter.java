@@ -30,7 +30,7 @@ final class LogWriter implements Runnable {
 
     private final Runnable rousing = this::rouse;
 
-    /** Null unless the folder is remote. */
+    /** The records that callers may commit in their own transactions; null unless the folder is remote. */
     private final @Nullable StagedRecords staged;
 
     private Segment segment;
@@ -120,7 +120,10 @@ final class LogWriter implements Runnable {
         return tail != null && tail.position() >= position ? tail : null;
     }
 
-    /** Usually takes one write and one fsync, and another for each further segment that the batch needs. */
+    /**
+     * Writes and fsyncs a batch. That usually takes one write and one fsync, plus one of each for every further segment
+     * that the batch needs.
+     */
     private void commit(Batch batch) throws IOException {
         batch.beginWriting();
         while (!batch.isWritten()) {
@@ -138,7 +141,10 @@ final class LogWriter implements Runnable {
         }
     }
 
-    /** An empty segment is kept, since the next one would get the same name. */
+    /**
+     * Returns, and resets, whether a new segment should begin. An empty segment is kept, since its successor would get
+     * the same name.
+     */
     private boolean takeTurning() {
         boolean is = turning && segment.end() > FileHeader.BYTES;
         turning = false;

@@ -14,10 +14,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a store as of one moment, while its owner goes on writing, compacting and pruning.
+ * The files of a store as of one moment, while its owner continues to write, compact and prune.
  *
  * <p>All data files are opened, and the end of the journal is fixed, between two equal listings of the folder. So the
- * journal reaches every snapshot, and names none that is absent. An open file stays readable after it is deleted.
+ * journal extends to the position of every snapshot, and refers to no absent snapshot. An open file stays readable
+ * after it is deleted.
  */
 final class PinnedFolder extends ReadFolder {
     private static final int MAX_ATTEMPTS = 2_000;
@@ -64,7 +65,7 @@ final class PinnedFolder extends ReadFolder {
         boolean hasNewSegment =
                 listed.stream().anyMatch(each -> StoreLayout.isSegment(each) && !files.containsKey(each));
         for (String each : List.copyOf(files.keySet())) {
-            // An erasure starts a segment, and then replaces the older ones under their names.
+            // An erasure starts a new segment, and then replaces the older segments with files of the same names.
             if (!wanted.contains(each) || (hasNewSegment && StoreLayout.isSegment(each))) {
                 Objects.requireNonNull(files.remove(each)).close();
             }
@@ -72,7 +73,8 @@ final class PinnedFolder extends ReadFolder {
         newest = hasNewSegment ? 0 : newest;
         names = listed;
         try {
-            // Newest first: an erasure removes its tombstone last, so the older segments are erased if that one is.
+            // Open the newest first. An erasure removes its tombstone last, so if the tombstone is gone, the older
+            // segments are already erased.
             for (int i = listed.size() - 1; i >= 0; i--) {
                 if (StoreLayout.isData(listed.get(i)) && !files.containsKey(listed.get(i))) {
                     files.put(listed.get(i), folder.open(listed.get(i)));
@@ -105,7 +107,10 @@ final class PinnedFolder extends ReadFolder {
         newest = frames == null ? 0 : newest;
     }
 
-    /** Bytes after the end are hidden if the owner is writing them. If the next record stays invalid, they are a flaw. */
+    /**
+     * Decides whether non-zero bytes after the last record stay hidden. They stay hidden if the owner is writing them.
+     * If the next record is still invalid after a pause, they are exposed as a flaw.
+     */
     private void exposeDamage() throws IOException {
         Frames frames = framesAtEnd();
         if (frames != null && !frames.endsInZeros()) {

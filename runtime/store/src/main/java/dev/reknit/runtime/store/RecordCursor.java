@@ -45,7 +45,10 @@ final class RecordCursor {
         });
     }
 
-    /** Returns the index of some bytes in the window. If it has to read them, it reads ahead up to an offset. */
+    /**
+     * Loads a range of the file if necessary, and returns its index in the window. When it reads, it reads ahead up to
+     * the offset {@code ahead}.
+     */
     int load(long offset, int bytes, long ahead) throws IOException {
         if (offset < start || offset + bytes > loaded) {
             int length = (int) Math.max(bytes, Math.min(size, ahead) - offset);
@@ -68,7 +71,7 @@ final class RecordCursor {
         }
         int at = load(offset, Frame.HEADER, ahead);
         int length = Frame.length(window, at);
-        // Keeps a search from computing checksums over arbitrary bytes.
+        // Check the header's plausibility first, so that a search does not compute checksums over arbitrary bytes.
         long index = Frame.sequence(window, at) - (header.kind() == FileHeader.Kind.SEGMENT ? header.number() : 1);
         if (index < 0
                 || index > offset / Frame.HEADER
@@ -98,7 +101,7 @@ final class RecordCursor {
         return Frame.size(Frame.length(window, at));
     }
 
-    /** Passes on a record of the window, unless it is a closing mark. */
+    /** Passes a record in the window to a reader, unless it is a clean-shutdown marker. */
     void pass(int at, RecordReader reader) {
         int type = Frame.type(window, at);
         if (type == Frame.CLOSED) {

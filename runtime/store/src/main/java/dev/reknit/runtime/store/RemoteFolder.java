@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder on a server. Unlike a failed disk, a server comes back and knows what it has committed, so the log outlasts
- * an outage.
+ * A folder on a server. Unlike a failed disk, a server recovers and knows which writes it has committed, so the log
+ * survives an outage.
  *
  * @hidden Internal; not part of the API.
  */

@@ -53,7 +53,7 @@ public final class Repair {
     /**
      * The result of {@link #journal}.
      *
-     * @param lost the records that were found nowhere: the last position of each range, by its first
+     * @param lost the records that were found nowhere, as a map from the first position of each range to its last
      * @param last the position at which the journal ends
      * @param isEndKnown false if further records may have followed
      * @param files the segments that were rewritten
@@ -91,7 +91,10 @@ public final class Repair {
         return header == null ? 0 : header.id();
     }
 
-    /** Returns whether a copy has a snapshot intact, unless the store has another snapshot under that number. */
+    /**
+     * Returns whether a copy has an intact snapshot with the given name. Returns false if the store has a different
+     * snapshot under that name.
+     */
     public static boolean hasSameSnapshot(Folder store, Folder copy, String name) {
         try (DataFile copied = copy.open(name)) {
             FileHeader header = snapshotHeader(copied, name);
@@ -146,8 +149,8 @@ public final class Repair {
     /**
      * Repairs a store.
      *
-     * @param folder of a store that nobody has open otherwise
-     * @throws StoreException if a file cannot be read or written; the store is then as damaged as before, or less
+     * @param folder the folder of the store, which nobody else may have open
+     * @throws StoreException if a file cannot be read or written; the store is then no more damaged than before
      */
     public static Report of(Folder folder) {
         return of(folder, List.of());
@@ -203,8 +206,8 @@ public final class Repair {
     }
 
     /**
-     * No remaining segment reaches the position at which the log must continue, so a new segment starts there. It is
-     * created first, so that a retry finds it and the folder always has a segment.
+     * Starts a new segment at the position where the log must continue, which no remaining segment reaches. The segment
+     * is created first, so that a retry finds it and the folder always has a segment.
      */
     private void begin(List<SegmentScan> useless, long next) throws IOException {
         boolean replaced = !useless.isEmpty() && useless.get(useless.size() - 1).first() == next;

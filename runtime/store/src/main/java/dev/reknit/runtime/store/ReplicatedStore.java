@@ -56,10 +56,13 @@ public interface ReplicatedStore extends AutoCloseable {
         /** As {@link Replica#save}. It has to follow {@link #fingerprint}. */
         byte[] save();
 
-        /** Returns a fingerprint of all changes to the state. No call may follow. */
+        /** Returns a fingerprint of all changes to the state. The trial accepts no further calls afterwards. */
         byte[] fingerprint();
 
-        /** Returns whether the changes are those of a {@link #fingerprint} from any process. No call may follow. */
+        /**
+         * Returns whether the changes match a {@link #fingerprint} from any process. The trial accepts no further calls
+         * afterwards.
+         */
         boolean matches(byte[] fingerprint);
     }
 
@@ -100,7 +103,8 @@ public interface ReplicatedStore extends AutoCloseable {
         }
 
         /**
-         * Returns whether the instance stands for its key, and starts afresh when another process removes the object.
+         * Returns whether the instance represents its key rather than one object, so that it restarts with a new state
+         * when another process removes the object.
          */
         default boolean outlivesRemoval() {
             return false;
@@ -188,7 +192,10 @@ public interface ReplicatedStore extends AutoCloseable {
     /** Returns the existing objects. */
     List<Member> objects();
 
-    /** Returns the first keys of the objects with a name, in order, after one key or from the start for null. */
+    /**
+     * Returns up to {@code limit} keys of the objects with a name, in order. The keys start after the key
+     * {@code after}, or at the beginning if that is null.
+     */
     default List<String> keys(String name, @Nullable String after, int limit) {
         return objects().stream()
                 .filter(each -> each.name().equals(name))
@@ -199,7 +206,7 @@ public interface ReplicatedStore extends AutoCloseable {
                 .toList();
     }
 
-    /** Returns whether an object exists, after all calls that have returned anywhere. */
+    /** Returns whether an object exists, taking into account every call that has returned in any process. */
     default boolean exists(Member object) {
         return objects().contains(object);
     }

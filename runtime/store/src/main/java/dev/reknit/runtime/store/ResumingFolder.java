@@ -13,7 +13,7 @@ final class ResumingFolder implements Folder {
 
     private final RemoteFolder folder;
 
-    /** Null while the log opens or closes, when an outage is an error. */
+    /** The task to run during an outage. Null while the log opens or closes, when an outage is an error. */
     private volatile @Nullable Runnable whileWaiting;
 
     ResumingFolder(RemoteFolder folder) {

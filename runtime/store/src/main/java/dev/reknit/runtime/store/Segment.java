@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The segment that is written to. For the writer, and for {@link StagedRecords} under its lock. */
+/** The segment that is currently written to. Used by the writer thread, and by {@link StagedRecords} under its lock. */
 final class Segment implements AutoCloseable {
     private final String name;
     private final DataFile file;
@@ -13,7 +13,7 @@ final class Segment implements AutoCloseable {
     private final SegmentOffsets offsets;
     private long end;
 
-    /** The segment of a header. */
+    /** Creates the segment that a header describes. */
     Segment(FileHeader header, DataFile file, long end, @Nullable FileCipher cipher, SegmentOffsets offsets) {
         this.offsets = offsets;
         this.name = header.file();

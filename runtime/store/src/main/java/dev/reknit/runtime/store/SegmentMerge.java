@@ -21,7 +21,7 @@ final class SegmentMerge implements AutoCloseable {
     private final List<DataFile> files = new ArrayList<>();
     private final NavigableMap<Long, Located> records = new TreeMap<>();
 
-    /** Some record proves that all records up to this one were durable. */
+    /** The highest position up to which the collected records prove that all records were durable. */
     private long provenDurable;
 
     private record Located(DataFile file, int offset, int bytes, boolean isLost) {}
@@ -62,7 +62,10 @@ final class SegmentMerge implements AutoCloseable {
         }
     }
 
-    /** Returns the last position that was durable, or that no missing record precedes. The rest is a torn write. */
+    /**
+     * Returns the position at which the segment ends: the last position that is proven durable, extended by the records
+     * that follow it without a gap. Any later records are a torn write.
+     */
     long end() {
         long end = Math.max(header.number() - 1, provenDurable);
         while (records.containsKey(end + 1)) {
@@ -75,7 +78,7 @@ final class SegmentMerge implements AutoCloseable {
         return records.size();
     }
 
-    /** Returns the missing records up to a position: the last position of each range, by its first. */
+    /** Returns the missing records up to a position, as a map from the first position of each range to its last. */
     NavigableMap<Long, Long> missing(long last) {
         NavigableMap<Long, Long> missing = new TreeMap<>();
         long next = header.number();

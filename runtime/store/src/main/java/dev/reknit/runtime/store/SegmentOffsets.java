@@ -43,7 +43,7 @@ final class SegmentOffsets {
         lost.put(last != null && last.getValue() == position - 1 ? last.getKey() : position, position);
     }
 
-    /** Returns the last position of each range of lost records, by its first. */
+    /** Returns the lost records, as a map from the first position of each range to its last. */
     synchronized Map<Long, Long> lost() {
         return Map.copyOf(lost);
     }

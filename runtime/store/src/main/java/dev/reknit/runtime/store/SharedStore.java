@@ -82,7 +82,10 @@ public interface SharedStore extends AutoCloseable {
         return objects().contains(object);
     }
 
-    /** Returns a page of the sorted keys of a class: those after a key, or the first ones for null. */
+    /**
+     * Returns a page of the sorted keys of a class. The page starts after the key {@code after}, or at the beginning if
+     * that is null.
+     */
     default List<String> keys(String name, @Nullable String after, int limit) {
         return objects().stream()
                 .filter(each -> each.name().equals(name))

@@ -46,7 +46,10 @@ final class SnapshotFile {
         return snapshot;
     }
 
-    /** The caller never learns of the file, which would therefore outlive the removal of its objects. */
+    /**
+     * Deletes a snapshot after the fsync of its folder has failed. The caller never learns of the file, so the file
+     * would otherwise remain even after its objects are removed.
+     */
     private static void withdraw(Folder folder, Snapshot snapshot) {
         try {
             folder.delete(snapshot.file());

@@ -46,7 +46,7 @@ public final class Snapshots {
     static Snapshots open(Folder folder, SnapshotForm form) {
         try {
             SnapshotFile.deleteTemporary(folder);
-            folder.sync(); // A snapshot may be there only because the machine has not gone down yet.
+            folder.sync(); // A snapshot's name may not be durable yet.
             List<Long> numbers = numbers(folder);
             return new Snapshots(folder, form, numbers.isEmpty() ? 0 : numbers.get(numbers.size() - 1));
         } catch (IOException e) {
@@ -102,7 +102,7 @@ public final class Snapshots {
         return found;
     }
 
-    /** The newest; null if there is none, or its header is damaged. */
+    /** Returns the newest snapshot; null if there is none, or if its header is damaged. */
     @Nullable
     Snapshot newest() {
         List<Snapshot> found = new ArrayList<>();

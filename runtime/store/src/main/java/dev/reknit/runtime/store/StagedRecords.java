@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The records of a remote journal that have their final bytes and offset in the current segment, but are not durable
- * yet. The journal's writer and the transactions of callers all write them as a {@link LogTail}; the first commit
- * counts. No thread waits for another's I/O, so a slow transaction does not hold up the journal.
+ * yet. Both the journal's writer and the transactions of callers write them, as a {@link LogTail}; the first commit
+ * makes them durable. No thread waits for another's I/O, so a slow transaction does not hold up the journal.
  *
- * <p>Only the batch that directly follows can be staged. While the writer writes a batch without staging it, as it does
- * to begin a segment, callers therefore leave the segment alone. Thread-safe.
+ * <p>Only the batch that directly follows the staged or durable records can be staged. So callers do not write to the
+ * segment while the writer writes a batch without staging it, as it does to begin a segment. Thread-safe.
  */
 final class StagedRecords {
     /** Limits the bytes that concurrent transactions write twice. */
@@ -29,7 +29,7 @@ final class StagedRecords {
         this.last = waiters.safe();
     }
 
-    /** Adds all records of a batch; false if they are not next, or do not fit. */
+    /** Stages all records of a batch. Returns false if they do not directly follow the last record, or do not fit. */
     synchronized boolean add(Batch batch) {
         if (batch.first() != last + 1 || batch.bytes() > Math.min(segment.room(), MAX_BYTES - bytes.length)) {
             return false;
@@ -44,7 +44,7 @@ final class StagedRecords {
         return true;
     }
 
-    /** Returns null if nothing is staged. */
+    /** Returns the staged bytes, or null if nothing is staged. */
     synchronized @Nullable LogTail tail() {
         return bytes.length == 0 ? null : new LogTail(this, segment.name(), segment.end() - bytes.length, bytes, last);
     }

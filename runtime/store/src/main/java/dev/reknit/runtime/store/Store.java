@@ -39,7 +39,7 @@ public interface Store extends AutoCloseable {
      */
     long append(int type, RecordWriter data, Durability durability);
 
-    /** As {@link #awaitDurable(long, Durability)} of {@link Durability#SYNC}. */
+    /** Waits until a record is durable, like {@link #awaitDurable(long, Durability)} with {@link Durability#SYNC}. */
     default void awaitDurable(long position) {
         awaitDurable(position, Durability.SYNC);
     }
@@ -62,7 +62,8 @@ public interface Store extends AutoCloseable {
 
     /**
      * Returns the bytes that make the log durable up to a position, for a caller that commits them to {@link #files}
-     * itself; null if it has to {@link #awaitDurable}. A wrapper that adds to durability must not forward this.
+     * itself. Returns null if the caller has to use {@link #awaitDurable} instead. A wrapper that adds its own
+     * durability guarantees must not forward this method.
      *
      * @hidden Internal; not part of the API.
      */
@@ -73,7 +74,7 @@ public interface Store extends AutoCloseable {
     /** Returns the position up to which all records are durable; 0 if there is none. */
     long durable();
 
-    /** Returns the first position that can be read, if there is a record. */
+    /** Returns the first position that can be read, provided that the journal has a record. */
     long first();
 
     /** Returns the maximum size of a record's data, in bytes. */
@@ -119,17 +120,18 @@ public interface Store extends AutoCloseable {
     /**
      * Reads the records of a snapshot.
      *
-     * @param reader is given the numbers of the records in the snapshot, from 1, as their positions
-     * @throws StoreCorruptException if it is damaged, when the records before the damage have been read
-     * @throws StoreException if it cannot be read, or has been deleted
+     * @param reader receives the records; the position of each is its number in the snapshot, starting at 1
+     * @throws StoreCorruptException if the snapshot is damaged; thrown after the records before the damage have been
+     *     read
+     * @throws StoreException if the snapshot cannot be read, or has been deleted
      */
     void readSnapshot(Snapshot snapshot, RecordReader reader);
 
     /**
-     * Deletes a snapshot; does nothing if it has been deleted. It may be there again after a crash, but not if the log
-     * was {@linkplain #prune pruned} since.
+     * Deletes a snapshot; does nothing if it has already been deleted. The snapshot may reappear after a crash, unless
+     * the log was {@linkplain #prune pruned} after the deletion.
      *
-     * @throws StoreException if it cannot be deleted
+     * @throws StoreException if the snapshot cannot be deleted
      */
     void deleteSnapshot(Snapshot snapshot);
 

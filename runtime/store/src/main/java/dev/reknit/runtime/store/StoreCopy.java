@@ -35,7 +35,7 @@ public final class StoreCopy {
     private final Folder from;
     private final Folder to;
 
-    /** Up to where each segment is copied. */
+    /** The offset up to which each segment has been copied. */
     private final Map<Long, Long> segments = new LinkedHashMap<>();
 
     private final Map<Long, ByteBuffer> headers = new HashMap<>();
@@ -140,7 +140,7 @@ public final class StoreCopy {
         return last(from, first).end();
     }
 
-    /** The last segment of a log that may be in use. */
+    /** Scans the last segment of a log that may be in use. */
     static SegmentScan last(Folder from, long first) throws IOException {
         SegmentScan scan = SegmentScan.of(from, first, 0, Reading.NOTHING);
         for (int same = 1; scan.flaw() != null && scan.flaw().isDamage(); ) {

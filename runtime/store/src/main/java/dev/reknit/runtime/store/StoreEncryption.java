@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys null for no encryption
  */
 record StoreEncryption(@Nullable KeyProvider keys) {
-    /** Nothing is encrypted, and nothing that is can be read. */
+    /** No encryption: new files are not encrypted, and encrypted files cannot be read. */
     static final StoreEncryption NONE = new StoreEncryption(null);
 
     static final int LONGEST_ID = 63;
@@ -24,7 +24,7 @@ record StoreEncryption(@Nullable KeyProvider keys) {
     private static final String FILE_KEY = "reknit file key";
     private static final String KEY_CHECK = "reknit key check";
 
-    /** How many bytes a record has more than its data. */
+    /** Returns the number of bytes that encryption adds to a record's data. */
     int overhead() {
         return keys == null ? 0 : FileCipher.OVERHEAD;
     }
@@ -63,7 +63,10 @@ record StoreEncryption(@Nullable KeyProvider keys) {
         return header(kind, randomId(), number, extent);
     }
 
-    /** Not from {@code RandomGenerator.getDefault()}, which needs a module that many runtime images lack. */
+    /**
+     * Returns a random id. Avoids {@code RandomGenerator.getDefault()}, which needs a module that many runtime images
+     * lack.
+     */
     static long randomId() {
         return new SplittableRandom().nextLong();
     }

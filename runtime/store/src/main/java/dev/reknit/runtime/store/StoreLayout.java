@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class StoreLayout {
-    /** The lock file. A process loses its lock by reading it. */
+    /** The lock file. A process that holds the lock must not read this file, because closing it releases the lock. */
     public static final String LOCK = FolderLock.NAME;
 
-    /** The file with the store's right to ship to its site. */
+    /** The file that records the store's permission to ship to its site. */
     public static final String TICKET = "shipping";
 
     /** The file with the id of the repository that scheduled backups go to. */
@@ -42,7 +42,7 @@ public final class StoreLayout {
     /** "RKNITFIX": starts the file with the remaining steps of a repair. */
     public static final long REPAIR_MAGIC = 0x524B4E4954464958L;
 
-    /** The folder that a file system keeps at its root, and that does not make a volume used. */
+    /** The folder that a file system keeps at its root. A volume that contains only this folder counts as empty. */
     public static final String LOST_AND_FOUND = "lost+found";
 
     private static final Pattern NUMBERED = Pattern.compile("(00\\d{18})(\\.[a-z]+)");
@@ -65,7 +65,10 @@ public final class StoreLayout {
         return kind(name) == FileHeader.Kind.SEGMENT;
     }
 
-    /** Returns whether a file states the journal's oldest and newest segment. A view with other segments hides it. */
+    /**
+     * Returns whether a file states the journal's oldest and newest segment. A view that shows a different set of
+     * segments hides this file.
+     */
     public static boolean isBounds(String name) {
         return JournalBounds.isName(name);
     }
@@ -80,7 +83,7 @@ public final class StoreLayout {
         JournalBounds.delete(folder);
     }
 
-    /** Durably makes the present segments of a closed store its complete journal. */
+    /** Durably records that the current segments of a closed store are its complete journal. */
     public static void resetBounds(Folder folder) throws IOException {
         JournalBounds.reset(folder);
     }
@@ -95,7 +98,10 @@ public final class StoreLayout {
                 || (isTemporary && (TEMPORARY.contains(base) || base.startsWith(STAGED)));
     }
 
-    /** Returns whether a folder holds a store. Names do not suffice: other programs number their logs alike. */
+    /**
+     * Returns whether a folder holds a store. File names alone do not decide this, because other programs number their
+     * logs in the same way.
+     */
     public static boolean isStore(Path path) throws IOException {
         Folder folder = new ReadOnlyFolder(path);
         for (String each : Files.isDirectory(path) ? folder.list() : List.<String>of()) {
@@ -129,7 +135,7 @@ public final class StoreLayout {
                 if (Segments.in(folder).contains(each)) {
                     throw gone;
                 }
-                return id(folder); // The owner of the store has pruned it since it was listed.
+                return id(folder); // The store's owner has just pruned the segment.
             }
         }
         return 0;
@@ -140,7 +146,7 @@ public final class StoreLayout {
         return CopyId.of(folder);
     }
 
-    /** Makes a store the successor of another, given the result of {@link #copyId} for that one. */
+    /** Makes a store the successor of another store, given the other store's {@link #copyId}. */
     public static void setCopyId(Folder folder, String id) throws IOException {
         CopyId.set(folder, id);
     }

@@ -4,7 +4,7 @@ package dev.reknit.runtime.store;
 public final class StoreLockedException extends StoreException {
     private static final long serialVersionUID = 1;
 
-    /** Another class loader may have a runtime of its own. */
+    /** The advice for a holder in this process, where another class loader may have its own copy of the runtime. */
     private static final String HERE =
             ". An application that stops before its process must close its stores, in contextDestroyed"
                     + " for instance: Reknit.shutdown()";

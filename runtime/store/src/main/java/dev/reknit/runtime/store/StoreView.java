@@ -94,7 +94,7 @@ public final class StoreView implements Store {
         }
     }
 
-    /** Segments may be pruned by another process meanwhile. */
+    /** Scans all segments, and retries if another process prunes a segment meanwhile. */
     private static List<SegmentScan> scans(Folder folder) throws IOException {
         for (int i = 0; i < MAX_ATTEMPTS; i++) {
             try {

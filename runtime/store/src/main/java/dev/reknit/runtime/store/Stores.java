@@ -103,10 +103,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * Gives a store a name. It is closed with the others, by {@link #close}. Of the store's own settings, only {@code
-     * onFailure} and {@code ship} apply; the thread's context class loader finds {@code reknit.properties} for them.
+     * Binds a store to a name. The store is closed with the other stores, by {@link #close}. Of the store's own
+     * settings, only {@code onFailure} and {@code ship} apply; they are read from the {@code reknit.properties} that
+     * the thread's context class loader finds.
      *
-     * @throws IllegalStateException if there is one of that name
+     * @throws IllegalStateException if a store of that name already exists
      */
     public synchronized void bind(String name, Store store) {
         if (open.containsKey(name)) {
@@ -157,7 +158,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         if (found.stream().noneMatch(each -> shipping.contains(each.getClass().getName()))) {
             for (String key : SHIPPING_KEYS) {
                 if (!settings.textOfPart(key).isEmpty()) {
-                    // Without the value, which may contain a password.
+                    // The message omits the value, which may contain a password.
                     throw new IllegalArgumentException(
                             "reknit.store." + settings.name() + "." + key + " " + NEEDS_SHIPPING);
                 }
@@ -178,7 +179,10 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         }
     }
 
-    /** A registered hook would keep the class loader of a stopped application alive. */
+    /**
+     * Removes the shutdown hook once no store is open. A registered hook would keep the class loader of a stopped
+     * application alive.
+     */
     private synchronized void removeHook() {
         if (hook != null && open.isEmpty()) {
             hook.remove();
@@ -231,10 +235,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * Takes up the store of an object of a shared one, to be closed with the others, or by {@link #close(String)}.
+     * Registers the store of one object of a shared store. It is closed with the other stores, or by
+     * {@link #close(String)}.
      *
-     * @param name of the shared store, whose {@code onFailure} counts
-     * @param own a name for the object's
+     * @param name the name of the shared store, whose {@code onFailure} setting applies
+     * @param own the name under which the object's store is registered
      * @hidden Internal; not part of the API.
      */
     public Store add(String name, String own, Store store, @Nullable ClassLoader loader) {

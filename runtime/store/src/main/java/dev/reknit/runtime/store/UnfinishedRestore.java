@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The folder of a store during a restore. Other readers see an invalid first segment, and reject the store. So no
- * application can start from a partial restore, wherever it is interrupted.
+ * application can start from a partial restore, no matter when the restore is interrupted.
  *
  * @hidden Internal; not part of the API.
  */
@@ -22,7 +22,10 @@ public final class UnfinishedRestore implements Folder {
 
     private final Folder folder;
 
-    /** Looks at a folder without its mark, if it has one. Closing this leaves the folder open. */
+    /**
+     * Creates a view of a folder that hides the restore marker, if there is one. Closing the view leaves the folder
+     * open.
+     */
     public UnfinishedRestore(Folder folder) {
         this.folder = folder;
     }

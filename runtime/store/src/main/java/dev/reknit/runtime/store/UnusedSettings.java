@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the settings for stores that the application does not use. Stores open on first use, so that is certain only
- * when the application ends. The report comes earlier, a minute after the first store has opened; and at once if a
- * store opens without any settings, since its data then goes to a default folder, unencrypted and without backups. Each
- * key is reported once. Thread-safe.
+ * Reports the settings for stores that the application does not use. Stores open on first use, so a store is certainly
+ * unused only when the application ends. The report is nevertheless made earlier: a minute after the first store has
+ * opened, or immediately if a store opens without any settings, since its data then goes to a default folder,
+ * unencrypted and without backups. Each key is reported once. Thread-safe.
  */
 final class UnusedSettings {
     private static final long DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -77,8 +77,8 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
     }
 
     /**
-     * Returns a copy without the flaw that no checkpoint covers the start of the log. For a store whose packs, damaged
-     * or not, account for the pruned log.
+     * Returns a copy without the flaw which reports that no checkpoint covers the start of the log. Used for a store
+     * whose packs, damaged or not, replace the pruned part of the log.
      */
     public Verification withPackedStart() {
         return new Verification(
@@ -149,7 +149,7 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
         return reach(snapshots);
     }
 
-    /** Whether something is lost that a crash does not explain. */
+    /** Returns whether any flaw is a loss that a crash cannot explain. */
     public boolean isDamaged() {
         return flaws.stream().anyMatch(Flaw::isDamage);
     }

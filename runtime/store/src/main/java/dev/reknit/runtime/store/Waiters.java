@@ -99,7 +99,10 @@ final class Waiters {
         return ended;
     }
 
-    /** Makes the waiters check for an outage. A concurrent wake can hide some, so this is called repeatedly. */
+    /**
+     * Wakes the waiters so that they check for an outage. A concurrent wake-up can hide some waiters from this method,
+     * so it is called repeatedly.
+     */
     void wakeForOutage() {
         for (Waiter each = newest.get(); each != null; each = each.older) {
             LockSupport.unpark(each.thread);

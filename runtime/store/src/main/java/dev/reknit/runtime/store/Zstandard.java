@@ -11,11 +11,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.zip.DataFormatException;
 import org.jspecify.annotations.Nullable;
 
-/** Compression by zstd-jni, if that is on the class path, as in the command line. Several times as fast as zlib. */
+/**
+ * Compresses with zstd-jni, if that library is on the class path, as it is in the command-line tool. It is several
+ * times as fast as zlib.
+ */
 final class Zstandard {
     private static final int LEVEL = 1;
 
-    /** Why it cannot be used; null if it can. */
+    /** The reason why the library cannot be used; null if it can be used. */
     private static final @Nullable Throwable MISSING = load();
 
     private Zstandard() {}
@@ -39,9 +42,9 @@ final class Zstandard {
     }
 
     /**
-     * Undoes that.
+     * Decompresses data into an array.
      *
-     * @throws UncheckedIOException if the library cannot be loaded, which is no damage
+     * @throws UncheckedIOException if the library cannot be loaded; this does not mean that the data is damaged
      */
     static void expand(ByteBuffer data, byte[] into, int length) throws DataFormatException {
         if (MISSING != null) {
@@ -65,7 +68,7 @@ final class Zstandard {
 
     /** The only class that refers to the library. */
     private static final class Library {
-        /** Contexts have memory outside of the heap, so a few serve all threads. */
+        /** The idle contexts. Each holds native memory, so all threads share a few of them. */
         private static final BlockingQueue<Library> IDLE =
                 new ArrayBlockingQueue<>(Runtime.getRuntime().availableProcessors());
 

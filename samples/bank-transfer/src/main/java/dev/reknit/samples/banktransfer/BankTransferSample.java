@@ -13,7 +13,7 @@ import java.sql.SQLException;
 public final class BankTransferSample {
     private BankTransferSample() {}
 
-    /** Runs it; the exit code is 1 if money or a transfer is missing, 2 if the arguments are wrong. */
+    /** Runs the sample. The exit code is 1 if money or a transfer is missing, and 2 if the arguments are wrong. */
     public static void main(String[] arguments) throws IOException, InterruptedException, SQLException {
         String command = arguments.length > 0 ? arguments[0] : "torture";
         int number = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 10;

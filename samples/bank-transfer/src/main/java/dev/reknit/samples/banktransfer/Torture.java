@@ -86,7 +86,7 @@ final class Torture {
     private Process start() throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        // Reknit's agent, if this process was started with it.
+        // Pass on Reknit's agent, if this process was started with it.
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(each -> each.startsWith("-javaagent:"))
                 .forEach(command::add);

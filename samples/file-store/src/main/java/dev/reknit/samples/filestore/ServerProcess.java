@@ -41,7 +41,7 @@ final class ServerProcess {
         return new ServerProcess(process, Integer.parseInt(line.substring(Serve.READY.length())));
     }
 
-    /** Reknit's agent, if this process was started with it. */
+    /** Returns the options for Reknit's agent, if this process was started with it. */
     private static List<String> agents() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(each -> each.startsWith("-javaagent:"))
@@ -52,7 +52,7 @@ final class ServerProcess {
         return port;
     }
 
-    /** Ends it at once, by SIGKILL where there are signals. */
+    /** Kills the process immediately, with SIGKILL on systems that have signals. */
     void kill() throws InterruptedException {
         process.destroyForcibly();
         process.waitFor();

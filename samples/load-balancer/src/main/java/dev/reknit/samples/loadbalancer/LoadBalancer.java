@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Three servers, each a process, are killed, frozen, slowed and made to lie, while four threads ask for prices. Prints
- * a line for each second, and how reliable the servers were.
+ * Runs three server processes, and kills them, freezes them, slows them down and makes them return wrong prices, while
+ * four threads request prices. Prints one line per second, and then how reliable the servers were.
  */
 public final class LoadBalancer {
     private static final int CLIENTS = 4;

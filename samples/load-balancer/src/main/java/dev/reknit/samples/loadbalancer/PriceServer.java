@@ -20,7 +20,7 @@ public final class PriceServer {
     }
 
     /**
-     * Starts it, and prints its port.
+     * Starts the server, and prints its port.
      *
      * @param args the port; 0 for any
      */

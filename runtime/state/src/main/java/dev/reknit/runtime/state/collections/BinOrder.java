@@ -8,14 +8,16 @@ package dev.reknit.runtime.state.collections;
  * @hidden Internal; not part of the API.
  */
 public final class BinOrder {
-    /** The largest table for which that is worth the cost. */
+    /** The length of the largest table that is worth saving whole. */
     static final int LONGEST_TABLE = 128;
 
     static final int MAX_ENTRIES = (int) (LONGEST_TABLE * TableLength.LOAD);
 
     private BinOrder() {}
 
-    /** Returns whether a collection is such a table, and has had an insertion since the last call of this method. */
+    /**
+     * Returns whether a collection is a small hash table that has had an insertion since the last call of this method.
+     */
     public static boolean takeChanged(Object collection) {
         if (collection instanceof TrackedHashMap<?, ?> map) {
             return map.size() <= MAX_ENTRIES && map.table().takeAdded();

@@ -13,7 +13,7 @@ import java.util.Objects;
 abstract class Change {
     private static final Undo UNDO = new ChangeUndo();
 
-    /** Set immediately after the change, with nothing between the two that can fail. */
+    /** Whether the change was made. Set immediately after the change, with no operation in between that can fail. */
     boolean done;
 
     /** Undoes the change, except where another thread has overwritten it since. */

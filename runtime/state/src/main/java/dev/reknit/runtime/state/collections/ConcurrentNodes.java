@@ -7,10 +7,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The elements of a {@link TrackedConcurrentLinkedQueue}, whose changes it reports. Safe for use by several threads.
+ * Holds the elements of a {@link TrackedConcurrentLinkedQueue}, and reports their changes. Thread-safe.
  *
- * <p>Another thread's change shifts the indexes before its report invalidates the recorder. So changes in progress are
- * counted, if the queue belongs to a durable object. One that fails stays counted, since it may lack its report.
+ * <p>A change by another thread shifts the indexes before the report of that change invalidates the recorder. So
+ * changes in progress are counted, if the queue belongs to a durable object. A change that fails remains counted, since
+ * it may not have been reported.
  */
 final class ConcurrentNodes<E> extends SpliceSource {
     /** Changed only by this class. */

@@ -7,8 +7,8 @@ import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether a collection has ever held an untracked element. Only then does returning an element need work: within
- * a scope the element is copied, and outside one the collection's keeper is notified.
+ * Tracks whether a collection has ever held an untracked element. Only such a collection has extra work when it returns
+ * an element: within a scope the element is copied, and outside a scope the collection's keeper is notified.
  */
 final class Elements extends SpliceSource {
     static final @Nullable Object[] NONE = {};

@@ -11,7 +11,7 @@ final class HeapSpliterator<E> implements Spliterator<E> {
     private final LoggedHeap<E> heap;
     private int next;
 
-    /** Negative before the first use. */
+    /** The index after the last element; negative before the first use. */
     private int end;
 
     private int expected;

@@ -152,8 +152,8 @@ public final class IterationOrder {
     }
 
     /**
-     * Application classes do not qualify: their hash code may include that of an enum constant, which differs between
-     * processes.
+     * Returns whether a type's hash code depends only on its value. Application classes do not qualify: their hash code
+     * may include that of an enum constant, which differs between processes.
      */
     private static boolean isHashedByValue(Class<?> type, int depth) {
         if (!type.isRecord()) {

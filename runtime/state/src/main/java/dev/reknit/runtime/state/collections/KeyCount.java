@@ -4,8 +4,9 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Detects the keys that the JDK's key set of a concurrent map removes or adds without calling the map: the size then
- * differs from the count of all other changes. A concurrent or bulk change may be reported, too. Thread-safe.
+ * Detects keys that are added to or removed from a concurrent map through the JDK's key set, which bypasses the map's
+ * methods. The map's size then differs from the size expected from all other changes. A concurrent or bulk change may
+ * be reported, too. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -17,7 +18,10 @@ public final class KeyCount {
         return object instanceof TrackedConcurrentHashMap<?, ?> map && map.expectedSize != null;
     }
 
-    /** Returns whether such a map was changed through its key set since this was last asked. */
+    /**
+     * Returns whether a map whose key set was handed out has been changed through that key set since the last call of
+     * this method.
+     */
     public static boolean takeChanged(Object object) {
         TrackedConcurrentHashMap<?, ?> map = (TrackedConcurrentHashMap<?, ?>) object;
         AtomicLong expected = Objects.requireNonNull(map.expectedSize);

@@ -8,10 +8,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves the entries of a concurrent map when a scope requests its key set. That set removes keys, and may add them,
- * without calling the map, and its class is final, so it can be neither replaced nor observed. A rollback therefore
- * restores missing entries, and removes those that such a set has added. Saving costs one iteration. Key sets that were
- * requested outside a scope are not covered.
+ * Saves the entries of a concurrent map when a scope requests its key set. The key set removes keys, and may add them,
+ * without calling the map. Its class is final, so it can be neither replaced nor observed. A rollback therefore
+ * restores missing entries, and removes the entries that the key set has added. Saving costs one iteration. Key sets
+ * that were requested outside a scope are not covered.
  */
 final class KeySetUndo extends CollectionUndo {
     private static final KeySetUndo REMOVING = new KeySetUndo();
@@ -53,7 +53,7 @@ final class KeySetUndo extends CollectionUndo {
         }
     }
 
-    /** A set that was only read has changed nothing, and the whole map need not be saved for it. */
+    /** Reports no change if the key set was only read, so that the whole map need not be saved. */
     @Override
     protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
         Map<?, ?> map = (Map<?, ?>) Objects.requireNonNull(last);

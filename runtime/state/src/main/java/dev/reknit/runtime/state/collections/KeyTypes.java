@@ -9,9 +9,10 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Finds keys that never change their hash or order, beyond those of {@link CopyRules#isStable}.
+ * Recognizes keys whose hash code and order never change, in addition to the keys that {@link CopyRules#isStable}
+ * accepts.
  *
- * <p>A call that is logged as a command has to keep copying the collections that it has always copied, because stored
+ * <p>A call that is logged as a command must still copy the same collections as in earlier releases, because stored
  * commands are verified by a hash of their undo log.
  */
 final class KeyTypes {

@@ -14,7 +14,7 @@ final class Link<K, V> implements Map.Entry<K, V>, TrackedCollection {
     transient @Nullable Link<K, V> before;
     transient @Nullable Link<K, V> after;
 
-    /** Its place in the {@link LinkIndex}, if there is one. */
+    /** The slot of this entry in the {@link LinkIndex}, if the table has an index. */
     transient int slot;
 
     Link(LinkedHashTable<K, V> chain, K key, V value) {

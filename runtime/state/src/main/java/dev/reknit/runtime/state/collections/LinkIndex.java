@@ -35,7 +35,7 @@ final class LinkIndex {
         }
     }
 
-    /** Returns -1 for an entry that it does not have. */
+    /** Returns the index of an entry, or -1 if this index does not contain the entry. */
     int indexOf(Link<?, ?> link) {
         if (link.slot >= slots.length || slots[link.slot] != link) {
             return -1;
@@ -89,7 +89,7 @@ final class LinkIndex {
         return false;
     }
 
-    /** Removes an entry; returns false if it does not have it. */
+    /** Removes an entry; returns false if this index does not contain the entry. */
     boolean remove(Link<?, ?> link) {
         if (link.slot >= slots.length || slots[link.slot] != link) {
             return false;

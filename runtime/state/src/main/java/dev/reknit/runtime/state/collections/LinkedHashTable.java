@@ -119,7 +119,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         reportWrite(key, log);
     }
 
-    /** Gives an entry another value. */
+    /** Sets the value of an entry. */
     void set(Link<K, V> link, V value) {
         value(link.key, value);
         UndoLog log = log(link);
@@ -297,7 +297,8 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     // ---- the recorder
 
     /**
-     * Reports a change of an entry to the recorder. {@code there} is the entry now at that index, or null for the end.
+     * Reports a change of an entry to the recorder. {@code there} is the entry that is now at the index of the change,
+     * or null if that index is the end.
      */
     private void report(Link<K, V> link, @Nullable Link<K, V> there, int removed, int added) {
         SpliceRecorder to = recorder;
@@ -310,7 +311,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
                 at = indexOf(there, to.size() + added - removed);
             }
         } catch (RuntimeException | VirtualMachineError unindexed) {
-            // There is no memory for the index, or another thread interferes. The store compares the entries.
+            // Out of memory for the index, or another thread interfered. The store then compares the entries instead.
         }
         if (at < 0) {
             changedAnywhere();

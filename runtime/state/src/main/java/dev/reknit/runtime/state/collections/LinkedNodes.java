@@ -22,13 +22,13 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
         join(end, end);
     }
 
-    /** A node. Those that are in no list have no neighbours. */
+    /** A node of the list. A node that is not in a list has no neighbours. */
     static final class Node<E extends @Nullable Object> {
         E item;
         private @Nullable Node<E> previous;
         private @Nullable Node<E> next;
 
-        @SuppressWarnings({"unchecked", "NullAway"}) // Only the end of the ring holds null where E cannot be.
+        @SuppressWarnings({"unchecked", "NullAway"}) // Only the sentinel holds null even if E is not nullable.
         Node(@Nullable Object item) {
             this.item = (E) item;
         }
@@ -206,7 +206,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
             if (first == last) {
                 nodes.splicedAtEnd(left == nodes.end, right == nodes.end, Math.max(0, -grown), Math.max(0, grown));
             } else {
-                nodes.changedAnywhere(); // A comparison finds that the restored elements need not be written.
+                nodes.changedAnywhere(); // The store then compares, and skips the restored elements.
             }
         }
 

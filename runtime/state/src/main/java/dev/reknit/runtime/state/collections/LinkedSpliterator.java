@@ -14,7 +14,7 @@ final class LinkedSpliterator<E extends @Nullable Object> implements Spliterator
     private final TrackedLinkedList<E> list;
     private final LinkedNodes<E> nodes;
 
-    /** Null before the first use. */
+    /** The next node; null before the first use. */
     private LinkedNodes.@Nullable Node<E> next;
 
     private int left;
@@ -60,7 +60,7 @@ final class LinkedSpliterator<E extends @Nullable Object> implements Spliterator
         next = nodes.end();
         for (; count > 0; count--) {
             E item = node.item;
-            // Before the action, which may remove the node.
+            // Advance before running the action, which may remove the node.
             node = node.next();
             action.accept(item);
             if (expected != list.changes()) {

@@ -108,7 +108,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         }
     }
 
-    /** Whether setting an entry object sets the value that the map has for the key. */
+    /** Returns whether an entry object still belongs to the map, so that setting its value changes the map. */
     abstract boolean isAttached(Map.Entry<K, V> entry);
 
     /** Logs the value of an entry object that was removed from the map, before that value is set. */

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The views of tracked maps. They wrap the JDK's views, and log the changes that those make without calling the map.
- * Their {@code clear} calls the map's.
+ * The views of tracked maps. They wrap the JDK's views, and log the changes that the JDK's views make without calling
+ * the map. Their {@code clear} method calls the map's {@code clear}.
  */
 final class MapViews {
     private MapViews() {}

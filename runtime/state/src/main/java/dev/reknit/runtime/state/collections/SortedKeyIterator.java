@@ -29,7 +29,7 @@ final class SortedKeyIterator<E> implements Iterator<E> {
         return contents.out(next);
     }
 
-    @SuppressWarnings("NullAway") // a key, which may be null if the order allows it
+    @SuppressWarnings("NullAway") // The element is a key, which may be null if the comparator allows it.
     @Override
     public void remove() {
         UndoLog log = UndoLog.current();

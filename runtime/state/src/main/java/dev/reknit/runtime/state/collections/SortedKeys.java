@@ -21,17 +21,17 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
     private final transient OrderedContents<E> contents;
     private final transient NavigableSet<E> view;
 
-    /** The same keys, to make views from. */
+    /** A view of the same keys as {@code view}, from which further views are derived. */
     private final transient NavigableSet<E> whole;
 
-    /** Whether the keys are a map's, so that none can be added. */
+    /** Whether the keys belong to a map, in which case no key can be added. */
     private final transient boolean ofMap;
 
     /**
      * Wraps a view.
      *
      * @param view the JDK's view
-     * @param whole the same, but one whose own views do not call methods of a tracked collection
+     * @param whole a view of the same keys, whose derived views do not call methods of a tracked collection
      */
     private SortedKeys(OrderedContents<E> contents, NavigableSet<E> view, NavigableSet<E> whole, boolean ofMap) {
         this.contents = contents;
@@ -51,7 +51,8 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
     }
 
     /**
-     * Wraps the keys of a whole map. {@code asPart} has the same keys as a submap's view, for deriving further views.
+     * Wraps the keys of a whole map. {@code asPart} holds the same keys in the form of a submap's key set, and is used
+     * to derive further views.
      */
     static <E> SortedKeys<E> ofMap(OrderedContents<E> contents, NavigableSet<E> keys, NavigableSet<E> asPart) {
         return new SortedKeys<>(contents, keys, asPart, true);

@@ -7,13 +7,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The undo entry for sorting a {@link CopyOnWriteArrayList}. It returns each element to its former position. If other
- * threads have changed the list since, it sorts by former position instead, with their additions at the end.
+ * The undo entry for sorting a {@link CopyOnWriteArrayList}. Undoing it returns each element to its former position. If
+ * other threads have changed the list since, the elements are instead sorted by their former positions, and the
+ * elements that those threads added are placed at the end.
  */
 final class Sorting extends Change {
     private final CopyOnWriteArrayList<@Nullable Object> list;
 
-    /** The former order. Null until the first comparison; without one, there is nothing to undo. */
+    /** The former order; null until the first comparison. If no comparison was made, there is nothing to undo. */
     @Nullable
     Object @Nullable [] before;
 
@@ -45,7 +46,7 @@ final class Sorting extends Change {
         }
     }
 
-    /** Whether both have the same objects equally often. */
+    /** Returns whether two arrays contain the same objects, each the same number of times. */
     private static boolean haveSame(@Nullable Object[] one, @Nullable Object[] other) {
         Map<@Nullable Object, Integer> surplus = new IdentityHashMap<>();
         for (Object each : one) {

@@ -12,14 +12,15 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folds the changes of one tracked collection into disjoint index ranges, so that a store need not read the unchanged
+ * Merges the changes of one tracked collection into disjoint index ranges, so that a store need not read the unchanged
  * elements.
  *
- * <p>It records the mutations themselves, not entries of the undo log: those are visited more than once, and vanish in
- * a rollback. It holds no elements; the new ones are read from the collection.
+ * <p>The recorder records the mutations themselves rather than the entries of the undo log, because log entries are
+ * visited more than once, and vanish in a rollback. It holds no elements; the new elements are read from the
+ * collection.
  *
  * <p>Guarded by the lock of the durable object. A change without that lock or without a known index invalidates the
- * recorder for good, and the store compares the collection instead.
+ * recorder permanently, and the store then compares the collection instead.
  *
  * @hidden Internal; not part of the API.
  */
@@ -35,7 +36,7 @@ public final class SpliceRecorder {
     /** Weak, because a collection may outlive its durable object. */
     private final WeakReference<InstanceLock> lock;
 
-    /** In ascending order, with indexes into the collection as it is now. */
+    /** The changed ranges in ascending order. Their indexes refer to the current contents of the collection. */
     private int[] ranges = new int[2 * WIDTH];
 
     private int end;
@@ -50,9 +51,9 @@ public final class SpliceRecorder {
     }
 
     /**
-     * Starts to record a collection in place of any earlier recorder.
+     * Starts to record a collection, replacing any earlier recorder.
      *
-     * @return null if it has fewer than {@code minSize} elements, or reports no indexes
+     * @return the recorder; null if the collection has fewer than {@code minSize} elements, or reports no indexes
      */
     public static @Nullable SpliceRecorder attach(Object collection, int minSize, InstanceLock lock) {
         SpliceSource source = source(collection);
@@ -62,7 +63,7 @@ public final class SpliceRecorder {
         SpliceRecorder recorder = new SpliceRecorder(lock);
         source.recorder = recorder;
         source.recorderEnded();
-        recorder.size = sizeOf(collection); // Last, so that a concurrent change invalidates this recorder.
+        recorder.size = sizeOf(collection); // Read last, so that a concurrent change invalidates the recorder.
         return recorder;
     }
 
@@ -100,11 +101,11 @@ public final class SpliceRecorder {
         return collection instanceof Map<?, ?> map ? map.size() : ((Collection<?>) collection).size();
     }
 
-    /** Returns whether it has recorded every change of the collection, under the given lock. */
+    /** Returns whether this recorder has recorded every change of the collection, under the given lock. */
     public boolean isComplete(Object collection, InstanceLock held) {
         SpliceSource source = source(collection);
         return source != null
-                && !source.isChanging() // Read first: a change that has ended by then has reported.
+                && !source.isChanging() // Checked first: any finished change has been reported by then.
                 && !invalid
                 && !updating
                 && lock.refersTo(held)
@@ -137,7 +138,10 @@ public final class SpliceRecorder {
         end = 0;
     }
 
-    /** Passes on the elements that a splice has added: of a map each key and value, of a bit set its words. */
+    /**
+     * Passes the elements that a splice has added to the consumers: each key and value for a map, and the words for a
+     * bit set.
+     */
     public void read(Object collection, int splice, Consumer<@Nullable Object> to, LongConsumer words) {
         int index = index(splice);
         int count = ranges[splice * WIDTH + ADDED];
@@ -208,7 +212,7 @@ public final class SpliceRecorder {
         updating = false;
     }
 
-    /** Replaces the ranges that a change touches by one, and shifts those behind it. */
+    /** Merges the ranges that a change touches into one range, and shifts the ranges that follow. */
     private void merge(int index, int removed, int added) {
         int behind = end;
         while (behind > 0 && ranges[behind - WIDTH + INDEX] > index + removed) {

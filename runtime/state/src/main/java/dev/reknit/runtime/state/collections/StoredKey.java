@@ -22,7 +22,7 @@ public final class StoredKey {
     }
 
     /** Returns the key object that a sorted or hashed map or set holds for a key that it contains. */
-    @SuppressWarnings({"unchecked", "NullAway"}) // The collection has compared that key already.
+    @SuppressWarnings({"unchecked", "NullAway"}) // The collection has already compared this key, so the casts are safe.
     public static @Nullable Object in(Object collection, @Nullable Object key) {
         if (collection instanceof NavigableMap<?, ?> map) {
             return ((NavigableMap<Object, ?>) map).floorKey(key);
@@ -64,7 +64,7 @@ public final class StoredKey {
     }
 
     @Override
-    @SuppressWarnings("EqualsWhichDoesntCheckParameterClass") // The key decides.
+    @SuppressWarnings("EqualsWhichDoesntCheckParameterClass") // Delegates to the key's equals.
     public boolean equals(@Nullable Object stored) {
         if (stored == key || key.equals(stored)) {
             found = stored;

@@ -64,12 +64,12 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         return elements.out(super.get(index));
     }
 
-    /** Since Java 21 a method of the superclass. */
+    /** Returns the first element. Overrides a method of the superclass since Java 21. */
     public E getFirst() {
         return get(lastOr(0));
     }
 
-    /** Since Java 21 a method of the superclass. */
+    /** Returns the last element. Overrides a method of the superclass since Java 21. */
     public E getLast() {
         return get(lastOr(size() - 1));
     }
@@ -176,12 +176,12 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         reportWrite(log, index, 0, 1);
     }
 
-    /** Since Java 21 a method of the superclass. */
+    /** Adds an element at the front. Overrides a method of the superclass since Java 21. */
     public void addFirst(E element) {
         add(0, element);
     }
 
-    /** Since Java 21 a method of the superclass. */
+    /** Adds an element at the end. Overrides a method of the superclass since Java 21. */
     public void addLast(E element) {
         add(element);
     }
@@ -212,12 +212,12 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         return index >= 0;
     }
 
-    /** Since Java 21 a method of the superclass. */
+    /** Removes and returns the first element. Overrides a method of the superclass since Java 21. */
     public E removeFirst() {
         return remove(lastOr(0));
     }
 
-    /** Since Java 21 a method of the superclass. */
+    /** Removes and returns the last element. Overrides a method of the superclass since Java 21. */
     public E removeLast() {
         return remove(lastOr(size() - 1));
     }
@@ -416,7 +416,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         if (before.length <= size / 16) {
             elements.spliced(from, now, before.length);
         } else {
-            elements.changedAnywhere(); // A comparison finds that the restored elements need not be written.
+            elements.changedAnywhere(); // The store then compares, and skips the restored elements.
         }
     }
 }

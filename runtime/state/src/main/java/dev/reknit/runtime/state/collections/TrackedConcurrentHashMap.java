@@ -38,7 +38,9 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     /** The epoch in which the key set was last requested. */
     private transient long keysAsked;
 
-    /** For {@link KeyCount}; null until the key set of a durable map is handed out outside of scopes. */
+    /**
+     * The size that {@link KeyCount} expects; null until the key set of a durable map is handed out outside of scopes.
+     */
     transient volatile @Nullable AtomicLong expectedSize;
 
     /** As {@link ConcurrentHashMap#ConcurrentHashMap()}. */
@@ -120,7 +122,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     }
 
     @Override
-    @SuppressWarnings("unchecked") // Any object may be asked for.
+    @SuppressWarnings("unchecked") // A key of any type may be looked up.
     public @Nullable V remove(Object key) {
         UndoLog log = UndoLog.current();
         if (log == null) {
@@ -147,7 +149,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     }
 
     /** Replaces a value that equals the expected one, or removes the entry if the new value is null. */
-    @SuppressWarnings("unchecked") // Any object may be asked for.
+    @SuppressWarnings("unchecked") // A key of any type may be looked up.
     private boolean exchange(Object key, @Nullable Object expected, @Nullable V value) {
         UndoLog log = UndoLog.current();
         if (log == null) {

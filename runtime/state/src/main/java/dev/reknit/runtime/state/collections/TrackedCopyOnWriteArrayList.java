@@ -35,7 +35,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     private transient volatile long mark;
 
-    /** The set whose elements it holds; null for a list in its own right. */
+    /** The set that stores its elements in this list; null if the list is used on its own. */
     transient @Nullable TrackedCopyOnWriteArraySet<E> set;
 
     {
@@ -69,12 +69,12 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         return elements.out(super.get(index));
     }
 
-    /** Since Java 21 a method of the superclass. */
+    /** Returns the first element. Overrides a method of the superclass since Java 21. */
     public E getFirst() {
         return iterator().next();
     }
 
-    /** Since Java 21 a method of the superclass. */
+    /** Returns the last element. Overrides a method of the superclass since Java 21. */
     public E getLast() {
         while (true) {
             int size = size();
@@ -253,7 +253,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
             }
             return added;
         }
-        // One by one, since the superclass does not say which it added.
+        // Add the elements one by one, since the superclass does not report which ones it added.
         int added = 0;
         for (Object each : offered) {
             @SuppressWarnings("unchecked")
@@ -345,7 +345,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         Sorting change = Change.logged(owner(), new Sorting(this), log);
         super.sort((one, other) -> {
             if (change.before == null) {
-                // The superclass compares under its lock.
+                // The superclass holds its lock while it compares, so no other thread can change the list here.
                 change.before = super.toArray();
             }
             return order.compare(one, other);

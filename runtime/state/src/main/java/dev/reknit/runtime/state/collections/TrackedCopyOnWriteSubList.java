@@ -67,7 +67,7 @@ final class TrackedCopyOnWriteSubList<E extends @Nullable Object> extends SubLis
         return under.remove(o);
     }
 
-    // ---- changes that it does not
+    // ---- changes that the list does not log
 
     @Override
     public void clear() {

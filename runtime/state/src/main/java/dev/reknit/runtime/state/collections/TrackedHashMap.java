@@ -339,7 +339,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
      * Grows the table of an empty map as if this many entries were added. {@code putAll} sizes the table by the size
      * that its argument reports.
      */
-    @SuppressWarnings("NullAway") // The entry is gone before anybody sees it.
+    @SuppressWarnings("NullAway") // The placeholder entry is removed before any caller sees it.
     void growFor(int many) {
         entries.expect(many);
         super.putAll(new AbstractMap<>() {
@@ -430,7 +430,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
         /** The JDK does not reveal whether an entry was removed, so this sets a sentinel and looks the key up. */
         @Override
-        @SuppressWarnings("unchecked") // Nobody sees the mark as a V.
+        @SuppressWarnings("unchecked") // No caller ever sees the sentinel as a V.
         boolean isAttached(Map.Entry<K, V> entry) {
             V value = entry.getValue();
             entry.setValue((V) MARK);

@@ -12,8 +12,8 @@ import java.util.Spliterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link HashSet} that logs its changes, as {@link TrackedHashMap} does those of its keys. It is
- * serialized as a {@code HashSet}.
+ * A {@link HashSet} that logs its changes, in the same way as {@link TrackedHashMap} logs the changes of its keys. It
+ * is serialized as a {@code HashSet}.
  *
  * @param <E> the type of elements
  * @hidden Linkage for woven code; not part of the API.

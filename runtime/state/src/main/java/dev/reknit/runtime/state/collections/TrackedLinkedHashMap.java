@@ -39,7 +39,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
 
     final transient LinkedHashTable<K, V> chain;
 
-    /** Whether the order is that of access. */
+    /** Whether the map is in access order rather than insertion order. */
     public final transient boolean byAccess;
 
     /** Creates an empty map in order of insertion. */
@@ -314,12 +314,12 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         return copy(chain.last());
     }
 
-    /** Removes the first entry, if there is one, and gives a copy. */
+    /** Removes the first entry and returns a copy of it; returns null if the map is empty. */
     public Map.@Nullable Entry<K, V> pollFirstEntry() {
         return polled(chain.first());
     }
 
-    /** Removes the last entry, if there is one, and gives a copy. */
+    /** Removes the last entry and returns a copy of it; returns null if the map is empty. */
     public Map.@Nullable Entry<K, V> pollLastEntry() {
         return polled(chain.last());
     }
@@ -365,7 +365,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         return new ChainEntries<>(chain, false);
     }
 
-    /** An independent map, tracked as well. */
+    /** Returns a shallow copy of this map, which is also tracked. */
     @Override
     public Object clone() {
         TrackedLinkedHashMap<K, V> clone = new TrackedLinkedHashMap<>(new HashMap<>(), byAccess);

@@ -202,7 +202,7 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
 
     // ---- copies
 
-    /** An independent set, tracked as well. */
+    /** Returns a shallow copy of this set, which is also tracked. */
     @Override
     public Object clone() {
         return new TrackedLinkedHashSet<>(this);

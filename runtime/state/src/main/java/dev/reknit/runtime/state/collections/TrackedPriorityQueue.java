@@ -171,7 +171,10 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
         return StreamSupport.stream(spliterator(this), true);
     }
 
-    /** The spliterator of a queue; woven code calls this in place of the method, which is final. */
+    /**
+     * Returns the spliterator of a queue. Woven code calls this method instead of {@code PriorityQueue.spliterator()},
+     * which is final.
+     */
     public static <E> Spliterator<E> spliterator(PriorityQueue<E> queue) {
         if (queue instanceof TrackedPriorityQueue<E> tracked) {
             return new ElementSpliterator<>(new HeapSpliterator<>(tracked.heap), tracked.elements, tracked);

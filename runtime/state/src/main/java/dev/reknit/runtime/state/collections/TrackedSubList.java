@@ -49,7 +49,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
         under.subList(fromIndex, toIndex).clear();
     }
 
-    // ---- changes that it does not
+    // ---- changes that the list does not log
 
     @Override
     public E set(int index, E element) {

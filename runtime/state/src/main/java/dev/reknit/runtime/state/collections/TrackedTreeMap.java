@@ -79,7 +79,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     // ---- support for rollback
 
-    /** The entry for a key, with the key that is in the tree; null if there is none. */
+    /** Returns the entry for a key, which holds the key object stored in the tree; null if there is none. */
     Map.@Nullable Entry<K, V> stored(K key) {
         return isEmpty() || !super.containsKey(key) ? null : super.floorEntry(key);
     }
@@ -167,7 +167,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         Objects.requireNonNull(function);
         UndoLog log = UndoLog.current();
         V present = isEmpty() ? null : super.get(key);
-        if (log != null || present == null) { // Released journals hash an entry for present keys, too.
+        if (log != null || present == null) { // Earlier releases log present keys too; hashes must match.
             contents.putting(key, log);
         }
         if (present != null) {
@@ -421,7 +421,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     // ---- copies
 
-    /** An independent map, tracked as well. */
+    /** Returns a shallow copy of this map, which is also tracked. */
     @Override
     public Object clone() {
         return new TrackedTreeMap<>((SortedMap<K, V>) this);

@@ -89,7 +89,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
         return super.contains(element);
     }
 
-    /** The object that is in the tree. */
+    /** Returns the object that the tree stores for an element that is present. */
     private @Nullable E stored(E element) {
         return super.floor(element);
     }
@@ -277,7 +277,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     // ---- copies
 
-    /** An independent set, tracked as well. */
+    /** Returns a shallow copy of this set, which is also tracked. */
     @Override
     public Object clone() {
         return new TrackedTreeSet<>((SortedSet<E>) this);

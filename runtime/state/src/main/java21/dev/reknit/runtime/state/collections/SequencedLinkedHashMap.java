@@ -13,8 +13,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A {@link TrackedLinkedHashMap} with those methods of Java 21 whose types Java 17 does not have. Woven
- * code that was compiled for Java 21 or later has it in place of the other.
+ * A {@link TrackedLinkedHashMap} that adds the methods of Java 21 whose types do not exist in Java 17. Woven code that
+ * was compiled for Java 21 or later uses this class instead of its superclass.
  *
  * @param <K> keys
  * @param <V> values
@@ -50,7 +50,7 @@ public final class SequencedLinkedHashMap<K, V> extends TrackedLinkedHashMap<K, 
         super(from, chain);
     }
 
-    /** Takes the place of a map that was just created. */
+    /** Returns a map that takes over the contents of a newly created map, and replaces it. */
     static <K, V> SequencedLinkedHashMap<K, V> of(TrackedLinkedHashMap<K, V> created) {
         return new SequencedLinkedHashMap<>(created, created.chain);
     }
@@ -90,7 +90,7 @@ public final class SequencedLinkedHashMap<K, V> extends TrackedLinkedHashMap<K, 
         return sequencedEntrySet();
     }
 
-    /** An independent map, tracked as well. */
+    /** Returns a shallow copy of this map, which is also tracked. */
     @Override
     public Object clone() {
         SequencedLinkedHashMap<K, V> clone = new SequencedLinkedHashMap<>(16, 0.75f, byAccess);
@@ -131,7 +131,7 @@ public final class SequencedLinkedHashMap<K, V> extends TrackedLinkedHashMap<K, 
         }
     }
 
-    /** The map the other way round. What is inherited calls the methods here. */
+    /** A reverse-ordered view of the map. The inherited methods call the methods of this class. */
     private static final class Reversed<K, V> extends AbstractMap<K, V> implements SequencedMap<K, V> {
         private final SequencedLinkedHashMap<K, V> map;
 

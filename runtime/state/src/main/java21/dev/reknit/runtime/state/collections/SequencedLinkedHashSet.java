@@ -6,8 +6,8 @@ import java.util.Iterator;
 import java.util.SequencedSet;
 
 /**
- * A {@link TrackedLinkedHashSet} with the method of Java 21 whose type Java 17 does not have. Woven code that was
- * compiled for Java 21 or later has it in place of the other.
+ * A {@link TrackedLinkedHashSet} that adds the method of Java 21 whose type does not exist in Java 17. Woven code that
+ * was compiled for Java 21 or later uses this class instead of its superclass.
  *
  * @param <E> elements
  * @hidden Linkage for woven code; not part of the API.
@@ -37,7 +37,7 @@ public final class SequencedLinkedHashSet<E> extends TrackedLinkedHashSet<E> imp
         super(chain);
     }
 
-    /** Takes the place of a set that was just created. */
+    /** Returns a set that takes over the contents of a newly created set, and replaces it. */
     static <E> SequencedLinkedHashSet<E> of(TrackedLinkedHashSet<E> created) {
         return new SequencedLinkedHashSet<>(created.chain);
     }
@@ -47,13 +47,13 @@ public final class SequencedLinkedHashSet<E> extends TrackedLinkedHashSet<E> imp
         return new Reversed<>(this);
     }
 
-    /** An independent set, tracked as well. */
+    /** Returns a shallow copy of this set, which is also tracked. */
     @Override
     public Object clone() {
         return new SequencedLinkedHashSet<>(this);
     }
 
-    /** The set the other way round. What is inherited calls the methods here. */
+    /** A reverse-ordered view of the set. The inherited methods call the methods of this class. */
     private static final class Reversed<E> extends AbstractSet<E> implements SequencedSet<E> {
         private final SequencedLinkedHashSet<E> set;
 

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds losses that checksums cannot show, because a whole file is missing. That takes knowledge of durable objects and
- * of backups, so the module above both provides it.
+ * Finds losses that checksums cannot show, because a whole file is missing. That requires knowledge of both durable
+ * objects and backups, so a module that depends on both provides the implementation.
  */
 public interface CopyAudit {
     /** Returns the audits on the class path; there is none without {@code reknit-durable}. */

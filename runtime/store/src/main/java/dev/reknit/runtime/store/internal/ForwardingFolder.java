@@ -13,7 +13,7 @@ public abstract class ForwardingFolder implements Folder {
         this.folder = folder;
     }
 
-    /** Returns a folder whose closing leaves another one open and locked. */
+    /** Returns a view of a folder. Closing the view leaves the folder open and locked. */
     public static Folder borrow(Folder folder) {
         return new ForwardingFolder(folder) {
             @Override

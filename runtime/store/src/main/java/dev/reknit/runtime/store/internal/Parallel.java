@@ -28,7 +28,8 @@ public final class Parallel {
     }
 
     /**
-     * Applies an operation to all items. After a failure no more are begun, and it is thrown once none is running.
+     * Applies an operation to all items. After a failure, no further operations are started, and the failure is thrown
+     * once all running operations have ended.
      *
      * @return the results in the order of the items
      */

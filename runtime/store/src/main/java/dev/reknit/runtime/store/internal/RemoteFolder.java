@@ -4,7 +4,7 @@ import dev.reknit.runtime.store.Folder;
 
 /**
  * A backup repository that is reached over a network, so that requests are worth overlapping. Packs are uploaded in the
- * background: one is durable before any later change to another kind of file, or any deletion, rather than after
- * {@link #sync}.
+ * background, so a pack is not necessarily durable after {@link #sync}. Instead, it is durable before any later
+ * deletion, and before any later change to another kind of file.
  */
 public interface RemoteFolder extends Folder {}

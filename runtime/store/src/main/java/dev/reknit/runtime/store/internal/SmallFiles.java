@@ -25,7 +25,7 @@ public final class SmallFiles {
         }
     }
 
-    /** After a crash the file has the old bytes or the new ones. */
+    /** Replaces a file atomically. After a crash, the file has either its old or its new contents. */
     public static void replace(Folder folder, String name, byte[] bytes) throws IOException {
         if (folder.list().contains(name + UNFINISHED)) {
             folder.delete(name + UNFINISHED);

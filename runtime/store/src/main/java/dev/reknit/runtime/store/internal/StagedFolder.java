@@ -21,12 +21,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store as a repair is going to leave it. Reads go to the store, changes go to staged files, and {@link #commit}
- * applies all of them atomically. So a repair can be tried, verified and described before anything is changed.
- * Thread-safe.
+ * A view of a store as it will be after a repair. Reads go to the store, changes go to staged files, and
+ * {@link #commit} applies all changes atomically. So a repair can be tried, verified and described before anything is
+ * changed. Thread-safe.
  *
- * <p>The commit writes its steps into a file that has the name of a first segment and is none. Every release refuses
- * the store while that file exists, and {@link #finishInterrupted} repeats the steps after a crash.
+ * <p>The commit writes its steps into a file that is named like a first segment, but is not a valid segment. Every
+ * release refuses to open the store while that file exists, and {@link #finishInterrupted} repeats the steps after a
+ * crash.
  */
 public final class StagedFolder implements Folder {
     private static final String STEPS = "0".repeat(20) + ".log";
@@ -39,12 +40,12 @@ public final class StagedFolder implements Folder {
     private final SortedMap<String, Source> files = new TreeMap<>();
     private int created;
 
-    /** Where the bytes of a file are. It follows the file through renames. */
+    /** The location of a file's bytes. It stays associated with the file when the file is renamed. */
     private static final class Source {
         private Folder folder;
         private String name;
 
-        /** The file of the store that this one is, or extends; null if it is new. */
+        /** The name of the store's file that this file equals or extends; null if this file is new. */
         private final @Nullable String origin;
 
         private boolean isStaged;
@@ -57,9 +58,9 @@ public final class StagedFolder implements Folder {
     }
 
     /**
-     * Starts without changes, and deletes the staged files of earlier attempts.
+     * Creates a view without changes, and deletes the staged files of earlier attempts.
      *
-     * @param staging takes the changes; the store itself, if they are to be committed
+     * @param staging the folder that receives the changes; must be the store itself if they are to be committed
      */
     public StagedFolder(Folder store, Folder staging) throws IOException {
         this.store = store;
@@ -77,7 +78,7 @@ public final class StagedFolder implements Folder {
         return name.startsWith(StoreLayout.STAGED) && name.endsWith(SmallFiles.UNFINISHED);
     }
 
-    /** Deletes all staged files. Not while a commit is unfinished. */
+    /** Deletes all staged files. Must not be called while a commit is unfinished. */
     public static void deleteStaged(Folder staging) throws IOException {
         for (String each : staging.list()) {
             if (isStaged(each)) {
@@ -86,7 +87,10 @@ public final class StagedFolder implements Folder {
         }
     }
 
-    /** Adds or replaces a file by that of another folder, which has to stay open until the commit. */
+    /**
+     * Adds or replaces a file with the file of the same name in another folder. That folder has to stay open until the
+     * commit.
+     */
     public synchronized void link(String name, Folder copy) throws IOException {
         discard(files.put(name, new Source(copy, name, null)));
     }
@@ -98,7 +102,10 @@ public final class StagedFolder implements Folder {
                 .toList();
     }
 
-    /** Includes the segments that earlier releases kept for an unfinished repair. */
+    /**
+     * Returns whether a file holds data. This includes the segments that earlier releases kept for an unfinished
+     * repair.
+     */
     private static boolean isData(String name) {
         return StoreLayout.isData(name) || name.matches("\\d{20}\\.log");
     }

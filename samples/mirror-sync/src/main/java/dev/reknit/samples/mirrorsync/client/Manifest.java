@@ -55,7 +55,7 @@ public record Manifest(List<Entry> entries) {
         return new Manifest(entries);
     }
 
-    /** A path that stays below the root it is resolved against. */
+    /** Returns a path after checking that it stays below the root that it is resolved against. */
     private static String safe(String path) throws CorruptedException {
         Path root = Path.of("root").toAbsolutePath();
         Path resolved = root.resolve(path).normalize();

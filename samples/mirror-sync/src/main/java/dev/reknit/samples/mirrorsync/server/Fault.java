@@ -17,7 +17,7 @@ public enum Fault {
     /** The answer is 503, with {@code Retry-After: 1}. */
     BUSY("answered 503"),
 
-    /** The mirror dies half-way through an answer; to the client, a reset. It returns later. */
+    /** The mirror dies half-way through a response, which the client sees as a reset. The mirror restarts later. */
     DIE("died"),
 
     /** The connection is refused because the mirror is down. Only the client counts this fault. */
