@@ -62,7 +62,7 @@ final class StaticInputs {
                 String generator = replicated ? unrecordedGenerator(at, each) : null;
                 if (generator != null) {
                     if (!method.equals(root)
-                            || !generator.startsWith("ThreadLocalRandom")) { // ReplayCheck reports that case.
+                            || !generator.startsWith("ThreadLocalRandom")) { // ReplayCheck reports direct uses.
                         problems.error(
                                 at,
                                 "draws from " + generator + ", which gives each member of the cluster other numbers;"

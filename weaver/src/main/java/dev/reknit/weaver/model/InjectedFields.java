@@ -119,7 +119,11 @@ public final class InjectedFields {
                                 || (constructors == 1 && hasAny(type.annotations(), COMPONENTS))));
     }
 
-    /** Other containers share the standard annotations, and by default inject a new object, which is state. */
+    /**
+     * Returns the annotations that count as injecting a service into a field. The standard annotations count only in
+     * Spring components and for service types, because other containers use them too, and by default inject a new
+     * object, which is state.
+     */
     private static Set<String> injecting(FieldModel field, ClassModel type) {
         return hasAny(type.annotations(), COMPONENTS) || startsWithAny(field.descriptor(), SERVICES)
                 ? INJECTING

@@ -6,10 +6,10 @@ import java.util.Optional;
 
 /** Recognizes workflows, steps and undo methods. */
 public final class WorkflowMethods {
-    /** The descriptor of the annotation. */
+    /** The descriptor of the {@code @Workflow} annotation. */
     public static final String WORKFLOW = "Ldev/reknit/Workflow;";
 
-    /** The descriptor of the annotation. */
+    /** The descriptor of the {@code @Step} annotation. */
     public static final String STEP = "Ldev/reknit/Step;";
 
     private WorkflowMethods() {}

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Chooses classes by {@linkplain ClassNamePattern name}. Without includes every class is chosen; an exclude wins over
- * an include.
+ * Selects classes by {@linkplain ClassNamePattern name}. If there are no include patterns, every class is included. An
+ * exclude pattern takes precedence over an include pattern.
  */
 final class ClassFilter {
     private final List<ClassNamePattern> includes;

@@ -23,8 +23,8 @@ import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The class files of directories and jars, in order, with those of the running JDK before them. A jar
- * is opened when it is first asked, and stays open until {@link #close()}. Not thread-safe.
+ * Reads class files from the running JDK, and then from directories and jars in order. A jar is opened on first access,
+ * and stays open until {@link #close()}. Not thread-safe.
  */
 final class ClassPath implements Closeable {
     private static final String CLASS = ".class";
@@ -72,7 +72,9 @@ final class ClassPath implements Closeable {
         }
     }
 
-    /** Returns all files with a name, by location. A jar is treated as a folder in that path. */
+    /**
+     * Returns the contents of all files with a name, keyed by their paths. In these paths, a jar appears as a folder.
+     */
     Map<Path, byte[]> all(String file) throws IOException {
         Map<Path, byte[]> found = new LinkedHashMap<>();
         for (Path each : elements) {

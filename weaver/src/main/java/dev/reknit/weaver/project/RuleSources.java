@@ -14,18 +14,18 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The rules of a build, in order: those of the configured files, of {@code reknit.rules} in the project's folder, and
- * of the files on the class path.
+ * The rules of a build. They come, in this order, from the configured files, from {@code reknit.rules} in the project's
+ * folder, and from the files on the class path.
  *
- * @param book the rules; none if a file has an error
+ * @param book the rules; empty if a file has an error
  * @param own the rule files inside the project's folder
  * @param problems the errors and warnings of the files
  */
 record RuleSources(RuleBook book, List<RuleFile> own, List<Problem> problems) {
     /**
-     * Reads the files.
+     * Reads the rule files.
      *
-     * @param configured must exist
+     * @param configured the explicitly configured files, which must exist
      * @param project the project's folder
      */
     static RuleSources read(List<Path> configured, Path project, ClassPath classPath) throws IOException {

@@ -48,7 +48,8 @@ final class Verdict {
         RuntimePart needed = project.needed();
         List<RuntimePart> available = project.available();
         if (!project.rewritten().isEmpty() && !available.contains(needed)) {
-            // A project that has chosen one part is advised to add another part, not the whole.
+            // If the project already depends on one part of the runtime, suggest the missing part rather than the whole
+            // runtime.
             String missing = (available.isEmpty() ? RuntimePart.ALL : needed).artifact();
             obstacles.add("woven classes call " + missing + ", which is not on the class path of this project; "
                     + tool.howToAdd(missing));

@@ -2,7 +2,7 @@ package dev.reknit.weaver.project;
 
 import java.util.List;
 
-/** The build must fail. The individual problems have been logged, and no class has been written. */
+/** Thrown when the build must fail. The individual problems have been logged, and no class has been written. */
 public final class WeaveFailedException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -10,13 +10,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of weaving a project, in memory. Call {@link #check} before writing it.
+ * The in-memory result of weaving a project. Call {@link #check} before writing the result.
  *
  * @param rewritten the class files that weaving changed, by path
  * @param guarded the paths of the woven classes, including those that were woven before
- * @param needed the part of the runtime that these call
+ * @param needed the part of the runtime that the woven classes call
  * @param available the parts of the runtime on the class path
- * @param module the module declaration after weaving; null if there is none, or no woven class
+ * @param module the module declaration after weaving; null if there is no declaration or no woven class
  * @param failures the classes that could not be processed, by name
  */
 public record WovenProject(

@@ -50,7 +50,7 @@ public record ClassReport(
         return new ClassReport(className, guards, others, rules, state, durable, declared);
     }
 
-    /** Keeps copies. */
+    /** Makes defensive copies of the collections. */
     public ClassReport {
         rules = Set.copyOf(rules);
         guards = List.copyOf(guards);
@@ -67,8 +67,8 @@ public record ClassReport(
     /**
      * A guarded method or field.
      *
-     * @param member as messages show it: {@code fetch(String)} for a method, the name of a field
-     * @param plan its policies, outermost first
+     * @param member the name used in messages: {@code fetch(String)} for a method, or the plain name for a field
+     * @param plan the member's policies, outermost first
      */
     public record Guarded(String member, List<PolicyInPlan> plan) {
         /** Whether it is a method. */
@@ -117,10 +117,10 @@ public record ClassReport(
     /**
      * An attribute that was set explicitly.
      *
-     * @param value in the form that {@link dev.reknit.weaver.model.AnnotationModel#values()} has
-     * @param isDefault whether the value would be the same if it had not been written
-     * @param origin the rule ({@code reknit.rules:3}) or the setting ({@code reknit.properties:7 KEY}) that set it;
-     *     null if the policy's declaration did
+     * @param value the value, in the form that {@link dev.reknit.weaver.model.AnnotationModel#values()} uses
+     * @param isDefault whether the value equals the attribute's default
+     * @param origin the rule ({@code reknit.rules:3}) or the setting ({@code reknit.properties:7 KEY}) that set the
+     *     value; null if the policy's declaration set it
      */
     public record Attribute(
             String name,

@@ -30,8 +30,8 @@ public record DurableObjects(
     /**
      * A journaled method.
      *
-     * @param member as messages show it
-     * @param name its name in the journal
+     * @param member the method, formatted for messages
+     * @param name the method's name in the journal
      */
     public record Entry(String member, String name, long version, String durability) {}
 
@@ -40,7 +40,7 @@ public record DurableObjects(
         return callsReason == null ? JournalMode.EFFECTS : JournalMode.CALLS;
     }
 
-    /** Keeps a copy. */
+    /** Makes a defensive copy of the list. */
     public DurableObjects {
         journal = List.copyOf(journal);
     }

@@ -12,13 +12,13 @@ public record StateField(
         String name, Handling handling, @Nullable String reason) {
     /** The way in which a field's value is restored. */
     public enum Handling {
-        /** It never changes. */
+        /** The value never changes. */
         SHARED,
-        /** Its changes are recorded in the undo log, and rolled back from there. */
+        /** Changes to the value are recorded in the undo log, which is used to roll them back. */
         TRACKED,
-        /** Its value is copied. */
+        /** The value is copied. */
         COPIED,
-        /** It cannot be rolled back. */
+        /** The value cannot be rolled back. */
         REFUSED
     }
 }

@@ -23,7 +23,7 @@ public final class WeaveReport {
         }
     }
 
-    /** The classes by name. */
+    /** Returns the class reports, ordered by class name. */
     public List<ClassReport> classes() {
         return List.copyOf(classes.values());
     }
@@ -37,7 +37,7 @@ public final class WeaveReport {
                 .toList();
     }
 
-    /** The sums. */
+    /** Returns the totals of the report. */
     public Totals totals() {
         List<ClassReport.Guarded> guards = classes.values().stream()
                 .flatMap(each -> each.guards().stream())
@@ -60,7 +60,7 @@ public final class WeaveReport {
     }
 
     /**
-     * The report for people: plans by class, then refusals, warnings, and a line of totals. Ends
+     * Returns the human-readable report: plans by class, then refusals, warnings, and a line of totals. The text ends
      * with a line feed.
      */
     public String text() {
@@ -68,7 +68,7 @@ public final class WeaveReport {
     }
 
     /**
-     * The report for programs: a JSON document, described in {@code docs/weave-report.md}. Ends
+     * Returns the machine-readable report: a JSON document, described in {@code docs/weave-report.md}. The text ends
      * with a line feed.
      */
     public String json() {

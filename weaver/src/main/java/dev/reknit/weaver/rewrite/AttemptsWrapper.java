@@ -251,7 +251,7 @@ final class AttemptsWrapper {
         for (int slot = tickets.length - 1; slot >= 0; slot--) {
             Label left = new Label();
             code.visitVarInsn(Opcodes.LLOAD, tickets[slot]);
-            code.visitInsn(Opcodes.LCONST_0); // QUIET
+            code.visitInsn(Opcodes.LCONST_0); // Admission.QUIET
             code.visitInsn(Opcodes.LCMP);
             code.visitJumpInsn(Opcodes.IFEQ, left);
             loadAdmission(slot);

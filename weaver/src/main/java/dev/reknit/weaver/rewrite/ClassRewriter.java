@@ -34,13 +34,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites a class according to its plan. Each guarded method's body moves to a private method, and is replaced by a
- * wrapper that calls it through the runtime. The runtime's objects are static constants, created at the start of the
- * class initializer.
+ * wrapper that calls that method through the runtime. The runtime's objects are static constants, created at the start
+ * of the class initializer.
  *
- * <p>The constants are in the class itself, not in a holder class: the agent would have to define that in other
- * people's class loaders, and the first call would load one more class. The new methods are private, so that a
- * subclass which guards the same method does not override them. The modifier {@code synchronized} moves to the
- * method with the code, so the monitor is held for each attempt and not while waiting for the next.
+ * <p>The constants are in the class itself rather than in a holder class, because the agent would have to define a
+ * holder in class loaders that it does not own, and the first call would load one more class. The new methods are
+ * private, so that a subclass which guards the same method does not override them. The modifier {@code synchronized}
+ * moves to the method that contains the original code, so the monitor is held during each attempt but not while waiting
+ * for the next attempt.
  */
 public final class ClassRewriter extends ClassVisitor {
     private static final int STATE_OF_BODY = Opcodes.ACC_STATIC | Opcodes.ACC_STRICT;
@@ -48,8 +49,8 @@ public final class ClassRewriter extends ClassVisitor {
     private final ClassPlan plan;
     private final ClassModel type;
     private final @Nullable Long serialVersion;
-    // The gates by method name and descriptor. A plan is no key: hashing it would traverse all of it, and would link
-    // the record's {@code hashCode} at start-up.
+    // The gates by method name and descriptor. The plan is not used as the key, because hashing it would traverse the
+    // whole plan, and would link the record's {@code hashCode} at start-up.
     private final Map<String, Constant> gates = new LinkedHashMap<>();
     private final Map<String, Constant> stateGates = new LinkedHashMap<>();
     private final Map<FieldModel, Constant> redundantFields = new LinkedHashMap<>();
@@ -132,7 +133,8 @@ public final class ClassRewriter extends ClassVisitor {
             Set<String> candidates = new HashSet<>(stateGates.keySet());
             for (MethodPlan each : plan.methods()) {
                 if (each.isAtomic()) {
-                    candidates.remove(key(each.method())); // An atomic method locks other objects, too.
+                    candidates.remove(
+                            key(each.method())); // Excluded, because an atomic method also locks other objects.
                 }
             }
             exclusive = ExclusiveMethods.of(original, candidates);
@@ -227,8 +229,8 @@ public final class ClassRewriter extends ClassVisitor {
     }
 
     /**
-     * Adds the prologue by which the proxy of a replicated object forwards calls. Lambda bodies get none: they run on
-     * the replica that created them.
+     * Adds the prologue by which the proxy of a replicated object forwards calls. Lambda bodies get no prologue,
+     * because they run on the replica that created them.
      */
     private MethodVisitor front(MethodVisitor code, String name, String descriptor, String body) {
         MethodModel method =

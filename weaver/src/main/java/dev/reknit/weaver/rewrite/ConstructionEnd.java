@@ -8,7 +8,8 @@ import net.bytebuddy.utility.OpenedClassReader;
 
 /**
  * Notifies the gate of a durable class at each return from a constructor. A constructor that delegates with
- * {@code this(…)} leaves this to the other one, so the rest of its body runs after the notification.
+ * {@code this(…)} leaves the notification to the constructor that it calls, so the rest of its own body runs after the
+ * notification.
  */
 final class ConstructionEnd extends MethodVisitor {
     /** The stack slots for the gate and the object. */

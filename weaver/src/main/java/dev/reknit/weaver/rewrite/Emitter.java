@@ -33,7 +33,8 @@ final class Emitter {
     private int nextLocal;
 
     /**
-     * Creates an emitter. Class files before version 50 have no frames, before 49 no constants for classes.
+     * Creates an emitter. Class files before version 50 have no stack map frames, and those before version 49 have no
+     * class constants.
      */
     Emitter(MethodVisitor code, ClassModel type, MethodModel method) {
         int version = type.version();
@@ -70,7 +71,10 @@ final class Emitter {
         return local;
     }
 
-    /** A frame with the parameters, then the given locals, and the given stack. */
+    /**
+     * Emits a stack map frame whose locals are the parameters followed by the given locals, and whose stack is the
+     * given stack.
+     */
     void frame(List<Object> locals, Object... stack) {
         if (frames) {
             List<Object> all = new ArrayList<>(parameterFrame);
@@ -136,7 +140,7 @@ final class Emitter {
         }
     }
 
-    /** Loads the argument that is the key; null if no parameter is. */
+    /** Loads the key argument, or null if no parameter is marked as the key. */
     void loadKey() {
         if (method.keys().isEmpty()) {
             code.visitInsn(Opcodes.ACONST_NULL);
@@ -171,7 +175,7 @@ final class Emitter {
         }
     }
 
-    /** Puts all parameters into a writer that is in a local variable. */
+    /** Writes all parameters to the state writer that is held in the given local variable. */
     void putParameters(int writer) {
         int local = method.isStatic() ? 0 : 1;
         for (Type each : parameters) {
@@ -199,7 +203,7 @@ final class Emitter {
         }
     }
 
-    /** Returns the result that is in a local variable. */
+    /** Emits code that returns the result held in a local variable. */
     void returnResult(int local) {
         if (result() != Type.VOID_TYPE) {
             code.visitVarInsn(result().getOpcode(Opcodes.ILOAD), local);
@@ -207,7 +211,7 @@ final class Emitter {
         code.visitInsn(result().getOpcode(Opcodes.IRETURN));
     }
 
-    /** Returns the object on the stack as the result. */
+    /** Emits code that unboxes or casts the object on the stack, and returns it as the result. */
     void returnUnboxed() {
         if (result() == Type.VOID_TYPE) {
             code.visitInsn(Opcodes.POP);

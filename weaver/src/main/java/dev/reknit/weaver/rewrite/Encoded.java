@@ -27,7 +27,7 @@ public final class Encoded {
         };
     }
 
-    /** For fields of a descriptor. */
+    /** Returns an instance for the type with the given field descriptor. */
     public static Encoded of(String descriptor) {
         return of(Type.getType(descriptor));
     }
@@ -36,12 +36,12 @@ public final class Encoded {
         return new Encoded(type);
     }
 
-    /** Puts the value on the stack into the writer below it. */
+    /** Emits a call that writes the value on top of the stack to the writer just below it. */
     public void put(MethodVisitor code) {
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.STATE_WRITER, "put" + kind, "(" + passed() + ")V", false);
     }
 
-    /** Takes a value from the reader on the stack. */
+    /** Emits a call that reads a value from the reader on top of the stack. */
     public void take(MethodVisitor code) {
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.STATE_READER, "take" + kind, "()" + passed(), false);
         if (isReference() && !type.getInternalName().equals(Names.OBJECT)) {

@@ -26,7 +26,7 @@ final class ExclusiveMethods extends ClassVisitor {
         this.owner = owner;
     }
 
-    /** Returns the candidates that are such methods, by name and descriptor. */
+    /** Returns the candidates that do all their work under their object's monitor, by name and descriptor. */
     static Set<String> of(ClassReader classFile, Set<String> candidates) {
         ExclusiveMethods all = new ExclusiveMethods(classFile.getClassName());
         classFile.accept(all, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
@@ -58,8 +58,8 @@ final class ExclusiveMethods extends ClassVisitor {
     }
 
     /**
-     * Whether a method, or one of the same class that it calls, may wait outside a monitor block. {@code callers} holds
-     * the current call chain, to detect recursion.
+     * Returns whether a method, or any method of the same class that it calls, may wait outside a monitor block.
+     * {@code callers} holds the current call chain, to detect recursion.
      */
     private boolean mayWaitOutside(String method, Set<String> callers) {
         MonitorBlocks blocks = methods.get(method);

@@ -10,13 +10,14 @@ import net.bytebuddy.utility.OpenedClassReader;
 
 /**
  * Initializes an object's {@code @Redundant} fields right after the superclass constructor returns, so that the rest of
- * the constructor can use them. A constructor that delegates with {@code this(…)} leaves this to the other one.
+ * the constructor can use them. A constructor that delegates with {@code this(…)} leaves the initialization to the
+ * constructor that it calls.
  *
- * <p>The {@code super(…)} call is the first constructor call without a pending {@code new}: compilers emit its
- * arguments, including any objects that they create, directly before it.
+ * <p>The {@code super(…)} call is the first constructor call without a pending {@code new}, because compilers emit its
+ * arguments, including any objects that they create, directly before the call.
  */
 final class FieldFiller extends MethodVisitor {
-    /** How much stack it takes to fill a field of an object: the object, the constant, the object. */
+    /** The stack slots needed to fill an instance field: the object, the constant, and the object again. */
     private static final int STACK = 3;
 
     private final ClassModel type;

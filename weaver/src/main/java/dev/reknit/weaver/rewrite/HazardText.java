@@ -6,12 +6,14 @@ import java.util.List;
 
 /** Encodes problems as the constant that the runtime's {@code ReplayHazards} reads. */
 final class HazardText {
-    /** A constant has room for 65,535 bytes, and a character takes up to three. */
+    /**
+     * The maximum length of the text. A string constant holds 65,535 bytes, and a character takes up to three bytes.
+     */
     private static final int MAX_LENGTH = 21_000;
 
     private HazardText() {}
 
-    /** Puts errors first, so that truncation cannot drop them all. */
+    /** Encodes the problems. Errors come first, so that truncation cannot drop all of them. */
     static String of(List<Problem> hazards) {
         StringBuilder errors = new StringBuilder();
         StringBuilder warnings = new StringBuilder();

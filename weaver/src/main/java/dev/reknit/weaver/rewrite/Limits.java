@@ -7,7 +7,8 @@ import net.bytebuddy.utility.OpenedClassReader;
 
 /**
  * Enforces the JVM's limits on a rewritten method where ASM does not. ASM would silently truncate an oversized count of
- * locals, and would turn an unknown attribute of the code into an attribute of the method; those are dropped.
+ * locals. It would also turn unknown attributes of the code into attributes of the method, so this visitor drops such
+ * attributes.
  */
 public final class Limits extends MethodVisitor {
     private static final int MAX_SIZE = 0xFFFF;

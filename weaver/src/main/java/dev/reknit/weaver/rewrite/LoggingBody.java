@@ -4,6 +4,7 @@ package dev.reknit.weaver.rewrite;
  * The variant of a method body that records its changes in an undo log. It exists alongside the plain body.
  *
  * @param name the name of the generated method
- * @param descriptor the undo log, and then the parameters of the method itself
+ * @param descriptor the descriptor of the generated method, which takes the undo log followed by the original
+ *     parameters
  */
 public record LoggingBody(String name, String descriptor) {}

@@ -55,7 +55,7 @@ final class MonitorBlocks extends MethodVisitor {
         return isOverridable;
     }
 
-    /** Whether there are such blocks. */
+    /** Returns whether the method has any {@code synchronized (this)} block. */
     boolean any() {
         return found;
     }

@@ -61,7 +61,7 @@ final class ReadPrologue extends MethodVisitor {
         if (type.version() >= Opcodes.V1_6) {
             mv.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
         }
-        mv.visitInsn(Opcodes.NOP); // keeps this frame apart from one that the method may begin with
+        mv.visitInsn(Opcodes.NOP); // separates this frame from a frame at the start of the original code
     }
 
     @Override

@@ -10,14 +10,18 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a Kotlin suspend function resume without passing its policies again. Kotlin resumes it by calling it with
- * its own state machine as the continuation, and with the sign bit of that object's {@code label} set. The body begins
- * with a test for this; the visitor finds the class there, and repeats the test in the wrapper.
+ * Lets a Kotlin suspend function resume without passing through its policies again. Kotlin resumes a function by
+ * calling it with the function's own state machine as the continuation, and with the sign bit of the state machine's
+ * {@code label} set. The function body begins with a test for this case. This visitor takes the state machine's class
+ * from that test, and repeats the test in the wrapper.
  */
 final class Resumption extends MethodVisitor {
     private @Nullable String firstTested;
 
-    /** Null if the function has only tail calls, or is open and keeps its code in another method. */
+    /**
+     * The class of the state machine; null if the function has only tail calls, or is open and keeps its code in
+     * another method.
+     */
     private @Nullable String stateMachine;
 
     Resumption(MethodVisitor body) {

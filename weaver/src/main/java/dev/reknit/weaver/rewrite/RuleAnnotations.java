@@ -11,9 +11,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the policies that rules add to a method as annotations, because that is where the runtime reads them. They
- * replace the method's annotations of the same type, and come after its others, whose order can matter: JUnit 4 ignores
- * a {@code @Before} that follows an annotation which an override also has.
+ * Writes the policies that rules add to a method as annotations, because the runtime reads policies from annotations.
+ * The new annotations replace existing ones of the same type, and come after all other annotations of the method. The
+ * order can matter: JUnit 4 ignores a {@code @Before} that follows an annotation which an override also has.
  */
 public final class RuleAnnotations extends MethodVisitor {
     private final Map<String, AnnotationModel> byRule;

@@ -143,7 +143,10 @@ abstract class SplitMethod extends MethodVisitor {
         return found;
     }
 
-    /** A slot may be reused in the body: only a variable of the parameter's type is the parameter. */
+    /**
+     * Adds a variable only if it has the parameter's type, because the body may reuse the parameter's slot for another
+     * variable.
+     */
     private static void add(@Nullable Variable variable, @Nullable String descriptor, List<Variable> into) {
         if (variable != null && (descriptor == null || descriptor.equals(variable.descriptor))) {
             into.add(variable);

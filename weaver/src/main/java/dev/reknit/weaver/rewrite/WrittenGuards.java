@@ -22,7 +22,7 @@ final class WrittenGuards {
 
     private WrittenGuards() {}
 
-    /** Writes them to the method that holds the code. */
+    /** Writes the annotations to the method that holds the code. */
     static void write(MethodPlan method, MethodVisitor code) {
         for (AnnotationModel each : of(method)) {
             each.accept(code.visitAnnotation(each.descriptor(), true));

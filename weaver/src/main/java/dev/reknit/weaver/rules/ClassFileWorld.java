@@ -13,11 +13,12 @@ import org.aspectj.weaver.bcel.BcelWorld;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The types that AspectJ's matcher sees: class files from an index, none of them loaded. Not thread-safe.
+ * The types that AspectJ's matcher sees. They are read from the class files of an index, and never loaded. Not
+ * thread-safe.
  *
- * <p>AspectJ's public {@code PointcutParser} would load the classes it is asked about. Each thread has a world of
- * its own in place of a lock: a lock that is held while a class loader is asked for a file can deadlock with that
- * of the class loader.
+ * <p>AspectJ's public {@code PointcutParser} is not used, because it would load the classes that it inspects. Each
+ * thread uses its own world instead of locking a shared world, because a lock that is held while a class loader reads a
+ * file can deadlock with the class loader's own lock.
  */
 final class ClassFileWorld extends BcelWorld {
     private final ClassIndex index;

@@ -27,7 +27,7 @@ public record Expression(String text, Map<String, Expression> named) {
     private static final String ALLOWED =
             "; allowed: execution, within, @within, @annotation, args, named pointcuts, &&, || and !";
 
-    /** Reads a text. */
+    /** Parses the text of a pointcut. */
     static Expression parse(String text, Map<String, Expression> named) {
         if (text.isEmpty()) {
             throw new RuleException("there is no pointcut" + ALLOWED);

@@ -22,8 +22,8 @@ import org.aspectj.weaver.patterns.SimpleScope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Matches rules using AspectJ's matcher, in a private world. Only matches that are certain from the class files count;
- * one that AspectJ would have to test at run time does not. Not thread-safe.
+ * Matches rules using AspectJ's matcher, in a private world. A match counts only if it is certain from the class files;
+ * a match that AspectJ would have to test at run time is ignored. Not thread-safe.
  */
 final class Matcher {
     private static final int WITHOUT_BODY = Modifier.ABSTRACT | Modifier.NATIVE;

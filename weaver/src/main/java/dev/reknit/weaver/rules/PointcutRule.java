@@ -4,19 +4,19 @@ import dev.reknit.weaver.model.AnnotationModel;
 import java.util.List;
 
 /**
- * A rule: the methods that a pointcut selects get policies. Immutable.
+ * A rule, which applies policies to the methods that a pointcut selects. Immutable.
  *
- * @param file as messages show it
- * @param line of the file, from 1
- * @param policies as annotations; no two of one kind
+ * @param file the name of the rule file, as shown in messages
+ * @param line the line number in the file, from 1
+ * @param policies the policies as annotations, at most one of each type
  */
 public record PointcutRule(String file, int line, Expression pointcut, List<AnnotationModel> policies) {
-    /** Keeps a copy. */
+    /** Makes a defensive copy of the list. */
     public PointcutRule {
         policies = List.copyOf(policies);
     }
 
-    /** The rule, as messages show it: {@code reknit.rules:3}. */
+    /** Returns the location of the rule as shown in messages, such as {@code reknit.rules:3}. */
     public String place() {
         return file + ":" + line;
     }

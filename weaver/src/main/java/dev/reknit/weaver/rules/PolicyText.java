@@ -37,7 +37,7 @@ final class PolicyText {
         this.tokens = new Tokens(text);
     }
 
-    /** Reads some policies; one or more. */
+    /** Parses one or more policies. */
     static List<AnnotationModel> parse(String text) {
         if (text.isEmpty()) {
             throw new RuleException("there is no policy after =>; allowed: " + names());

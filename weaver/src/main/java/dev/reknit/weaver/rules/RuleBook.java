@@ -48,7 +48,7 @@ public final class RuleBook {
         return rules.isEmpty();
     }
 
-    /** The rules, for classes that are found by an index. */
+    /** Returns these rules bound to an index, which is used to look up classes. */
     public Rules in(ClassIndex index) {
         return isEmpty()
                 ? Rules.NONE

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param warnings the warnings about text that may have been misread, in the same form
  */
 public record RuleFile(String name, List<PointcutRule> rules, List<Problem> errors, List<Problem> warnings) {
-    /** The name under which such files are looked for. */
+    /** The conventional name of a rule file. */
     public static final String NAME = "reknit.rules";
 
     /** Common substitutes for {@code =>}, such as the arrows that word processors insert. */
@@ -40,7 +40,7 @@ public record RuleFile(String name, List<PointcutRule> rules, List<Problem> erro
     private static final Pattern NAMED =
             Pattern.compile("pointcut\\s+([\\p{Alpha}_]\\w*)\\s*\\(\\s*\\)\\s*:(.*)", Pattern.DOTALL);
 
-    /** Keeps copies. */
+    /** Makes defensive copies of the lists. */
     public RuleFile {
         rules = List.copyOf(rules);
         errors = List.copyOf(errors);

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A statement of a rules file: a line with those that continue it, without comments.
+ * A statement of a rule file: one line and its continuation lines, without comments.
  *
- * @param line the number of its first line, from 1
+ * @param line the number of the statement's first line, from 1
  */
 record Statement(int line, String text) {
     /** The statements of a text. */
@@ -40,7 +40,7 @@ record Statement(int line, String text) {
         }
     }
 
-    /** A comment begins with {@code #} or {@code //}, outside of texts in quotes. */
+    /** Removes the comment from a line. A comment begins with {@code #} or {@code //} outside a quoted string. */
     private static String withoutComment(String line) {
         boolean quoted = false;
         for (int i = 0; i < line.length(); i++) {

@@ -46,7 +46,7 @@ final class Supertypes {
     }
 
     /**
-     * The supertypes of a class, without itself.
+     * Returns the supertypes of a class, excluding the class itself.
      *
      * @param near where class files are looked for first
      */
@@ -95,7 +95,7 @@ final class Supertypes {
         boolean[] passedOn = new boolean[annotations.size()];
         above.put(name, TypeName.of(name));
         boolean platform = RawClassFile.isPlatform(name);
-        if ((platform && !ofPlatformToo) || depth > 500) { // a cycle, which is reported elsewhere
+        if ((platform && !ofPlatformToo) || depth > 500) { // such a depth means a cycle, which is reported elsewhere
             return new Known(above, passedOn);
         }
         Optional<ConstantPool> pool = pool(name, near);

@@ -21,7 +21,7 @@ record TypeName(char[][] segments) {
         return new TypeName(segments.toArray(char[][]::new));
     }
 
-    /** Whether it is a type of {@code java.lang}, of which patterns need not name the package. */
+    /** Returns whether the type is in {@code java.lang}, so that patterns may omit its package. */
     boolean isOfJavaLang() {
         return segments.length > 2 && is(0, "java") && is(1, "lang");
     }

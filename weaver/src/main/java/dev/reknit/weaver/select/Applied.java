@@ -33,7 +33,7 @@ public record Applied(
         RULE
     }
 
-    /** Keeps a copy. */
+    /** Makes a defensive copy of the map. */
     public Applied {
         fromRules = Map.copyOf(fromRules);
     }
@@ -54,7 +54,9 @@ public record Applied(
         return isFromRules() || method.annotation(guard.descriptor()).isPresent();
     }
 
-    /** Whether a rule contributed to it, in which case it must be written to the method. */
+    /**
+     * Returns whether a rule contributed to the annotation, in which case the annotation must be written to the method.
+     */
     public boolean isFromRules() {
         return rule != null || !fromRules.isEmpty();
     }

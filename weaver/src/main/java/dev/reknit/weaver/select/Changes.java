@@ -29,7 +29,10 @@ final class Changes {
         return new Changes(type).maybeMadeBy(method);
     }
 
-    /** A method that was already visited, as in a recursion, adds nothing: its first visit decides. */
+    /**
+     * Analyses a method unless it was already visited, as in a recursion; in that case the first visit decides the
+     * result.
+     */
     private boolean maybeMadeBy(MethodModel method) {
         if (underway.add(method.name() + method.descriptor())) {
             for (Effect each : method.effects()) {

@@ -70,7 +70,7 @@ public record ClassPlan(
         return methods.isEmpty() && fields.isEmpty() && durable == null && refused.isEmpty();
     }
 
-    /** How a method is woven; empty if it is not. */
+    /** Returns the plan of a method; empty if the method is not woven. */
     public Optional<MethodPlan> method(String name, String descriptor) {
         for (MethodPlan each : methods) {
             if (each.method().name().equals(name) && each.method().descriptor().equals(descriptor)) {
@@ -80,7 +80,7 @@ public record ClassPlan(
         return Optional.empty();
     }
 
-    /** Why a method throws when it is called; null if it does not. */
+    /** Returns the exception message of a method that is rewritten to throw; null for any other method. */
     public @Nullable String refusal(String name, String descriptor) {
         for (RefusedMethod each : refused) {
             if (each.method().name().equals(name) && each.method().descriptor().equals(descriptor)) {

@@ -72,7 +72,7 @@ public final class Configured {
         return List.copyOf(problems);
     }
 
-    /** Warns of settings for classes that are not there. */
+    /** Returns warnings for settings that name classes which cannot be found. */
     public List<Problem> unmatched(ClassIndex index) {
         List<Problem> found = new ArrayList<>();
         for (ConfiguredKey each : keys) {

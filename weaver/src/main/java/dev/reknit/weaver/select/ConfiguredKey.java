@@ -60,8 +60,8 @@ record ConfiguredKey(Setting setting, Key key) {
     }
 
     /**
-     * Whether the policy may be declared where the key says. A class may inherit it, and a class-level {@code enabled}
-     * key also applies to method annotations.
+     * Returns whether the policy may be declared on the class or method that the key names. A class may inherit the
+     * policy, and a class-level {@code enabled} key also applies to method annotations.
      */
     private boolean isBorne(ClassPlan plan, List<MethodModel> methods) {
         PolicyAnnotation guard = Configured.guard(key.policy());

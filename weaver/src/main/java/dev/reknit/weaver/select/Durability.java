@@ -16,7 +16,7 @@ import java.util.Set;
  * that cannot be made durable.
  */
 public final class Durability {
-    /** The attributes that are about a call. */
+    /** The attributes that configure individual calls rather than the durable object. */
     private static final Set<String> OF_CALLS = Set.of("restoreOn", "skipOn", "arguments");
 
     private Durability() {}

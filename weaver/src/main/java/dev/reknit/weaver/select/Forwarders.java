@@ -7,10 +7,17 @@ import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.MethodModel.Call;
 
 /**
- * Recognizes the forwarding methods that the Kotlin, Scala and Groovy compilers generate for a source method, with
- * copies of its annotations: overloads for default arguments ({@code @JvmOverloads}), static methods for those of
- * companions and objects ({@code @JvmStatic}), bodies of interfaces for older classes ({@code DefaultImpls}), and what
- * a class delegates ({@code by}). They are not marked as synthetic, so they are recognized by their code.
+ * Recognizes the forwarding methods that the Kotlin, Scala and Groovy compilers generate for a source method, and that
+ * carry copies of its annotations:
+ *
+ * <ul>
+ *   <li>overloads for default arguments ({@code @JvmOverloads});
+ *   <li>static forwarders to methods of companions and objects ({@code @JvmStatic});
+ *   <li>interface method bodies for older classes ({@code DefaultImpls});
+ *   <li>methods that a class delegates ({@code by}).
+ * </ul>
+ *
+ * <p>These methods are not marked as synthetic, so they are recognized by their code.
  */
 final class Forwarders {
     private static final String MADE_BY_GROOVY = "Lgroovy/transform/Generated;";
@@ -55,8 +62,8 @@ final class Forwarders {
     }
 
     /**
-     * Whether an annotated method forwards to a Kotlin delegate, which has its own guards. An unannotated one does not
-     * count, because a rule may select it.
+     * Returns whether an annotated method forwards to a Kotlin delegate, which has its own guards. An unannotated
+     * method does not count as a forwarder, because a rule may select it.
      */
     private static boolean isDelegated(MethodModel method, Call call) {
         return call.field() != null

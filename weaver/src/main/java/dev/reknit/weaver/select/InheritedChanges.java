@@ -25,7 +25,10 @@ final class InheritedChanges {
 
     private InheritedChanges() {}
 
-    /** Returns those methods, qualified by class. The search stops at a superclass that cannot be read. */
+    /**
+     * Returns the names of the inherited mutating methods, qualified by class. The search stops at a superclass that
+     * cannot be read.
+     */
     static List<String> of(ClassModel type, String annotation, ClassIndex index) {
         List<String> found = new ArrayList<>();
         Set<String> overridden = new HashSet<>();

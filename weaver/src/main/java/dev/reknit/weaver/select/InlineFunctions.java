@@ -12,11 +12,11 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes Kotlin's inline functions. Callers in their module bypass the woven code, and the compiler cannot copy it
- * into other modules.
+ * Recognizes Kotlin's inline functions. Callers in the same module bypass the woven code, and the compiler cannot
+ * inline the woven code into other modules.
  *
- * <p>Such a function sets a marker variable for debuggers before its first line. The markers of functions that were
- * inlined into it come after the line of their call.
+ * <p>An inline function sets a marker variable for debuggers before its first line. In contrast, the markers of
+ * functions that were inlined into a method come after the line of their call.
  */
 final class InlineFunctions {
     private InlineFunctions() {}

@@ -20,12 +20,15 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
         this(method, applied, false, false);
     }
 
-    /** Whether it has a policy in the attempts tier, or restricts the retries of enclosing calls. */
+    /** Returns whether the method has a policy in the attempts tier, or restricts the retries of enclosing calls. */
     public boolean hasAttempts() {
         return has(PolicyAnnotation.Tier.ATTEMPTS) || forbidsRepeats();
     }
 
-    /** Returns whether the method is declared not idempotent, which enclosing retries learn when it starts. */
+    /**
+     * Returns whether the method is declared not idempotent. Enclosing retries are informed of this when the method
+     * starts.
+     */
     boolean forbidsRepeats() {
         Applied declared = applied(PolicyAnnotation.IDEMPOTENT);
         return declared != null
@@ -34,7 +37,7 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
                 !Boolean.TRUE.equals(declared.values().written().values().getOrDefault("value", true));
     }
 
-    /** Whether it has a policy in the state tier. */
+    /** Returns whether the method has a policy in the state tier. */
     public boolean hasState() {
         return has(PolicyAnnotation.Tier.STATE);
     }
@@ -44,7 +47,10 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
         return values(PolicyAnnotation.JOURNALED) != null;
     }
 
-    /** Whether it is {@code @Atomic}: all changes of a call are committed or rolled back together. */
+    /**
+     * Returns whether the method is {@code @Atomic}, so that all changes of a call are committed or rolled back
+     * together.
+     */
     public boolean isAtomic() {
         return values(PolicyAnnotation.ATOMIC) != null;
     }
@@ -64,8 +70,8 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
     }
 
     /**
-     * Returns the number of admissions that the woven code enters inline. If configuration adds another, calls take the
-     * slow path.
+     * Returns the number of admissions that the woven code enters inline. If the configuration adds a further
+     * admission, calls take the slow path.
      */
     public int slots() {
         int slots = classifiesResults() ? 1 : 0;
@@ -163,7 +169,7 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
         return found == null ? null : found.values();
     }
 
-    /** The annotation of a kind that takes effect; null if there is none. */
+    /** Returns the effective annotation of the given type, or null if there is none. */
     @Nullable
     Applied applied(PolicyAnnotation guard) {
         for (Applied each : applied) {

@@ -23,7 +23,7 @@ import java.util.Set;
 
 /**
  * Detects nested retries: retried methods of a class that call each other, so that their attempts multiply. Methods
- * covered by the same class-level annotation are exempt, because the runtime applies it only once.
+ * covered by the same class-level annotation are exempt, because the runtime applies that annotation only once.
  */
 final class Multiplied {
     /** Stands for unlimited attempts, and caps products so that they do not overflow. */

@@ -38,14 +38,17 @@ final class Origins {
         return forOthers ? null : findDeclared(guard, method);
     }
 
-    /** As {@link #find}, also for an abstract method. */
+    /** Like {@link #find}, but also returns the annotation of an abstract method. */
     @Nullable
     Applied findDeclared(PolicyAnnotation guard, MethodModel method) {
         Declarations.Found found = declarations.find(method, guard.descriptor()).orElse(null);
         return found == null ? null : applied(guard, found, found.on() == method);
     }
 
-    /** Finds a qualifier, which a class also passes to its private and static methods; null if there is none. */
+    /**
+     * Finds a qualifier annotation; null if there is none. A qualifier on a class also applies to its private and
+     * static methods.
+     */
     @Nullable
     Applied findQualifier(PolicyAnnotation guard, MethodModel method) {
         Applied found = find(guard, method);
@@ -53,7 +56,10 @@ final class Origins {
         return ofClass == null ? found : applied(guard, ofClass, false);
     }
 
-    /** Returns the annotation of a method that this one overrides, or null. It does not apply to the override. */
+    /**
+     * Returns the annotation of a method that the given method overrides, or null. That annotation does not apply to
+     * the override.
+     */
     @Nullable
     Applied findOnOverridden(PolicyAnnotation guard, MethodModel method) {
         Declarations.Found found =

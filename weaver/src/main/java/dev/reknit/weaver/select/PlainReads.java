@@ -6,17 +6,20 @@ import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Finds the methods of a durable class that open no scope because they are {@linkplain Changes read-only}, but must
- * still consult the other members if the store is a cluster.
+ * Finds the methods of a durable class that open no scope because they are {@linkplain Changes read-only}, but that
+ * must still consult the other cluster members if the store is a cluster.
  */
 public final class PlainReads {
-    /** These always use the local object. */
+    /** The methods that always use the local object. */
     private static final Set<String> LOCAL =
             Set.of("toString()Ljava/lang/String;", "hashCode()I", "equals(Ljava/lang/Object;)Z", "finalize()V");
 
     private PlainReads() {}
 
-    /** Their names and descriptors. A class with replicas is never in a cluster. */
+    /**
+     * Returns the names and descriptors of these read-only methods. The result is empty for a class with replicas,
+     * which is never in a cluster.
+     */
     public static Set<String> of(ClassPlan plan) {
         if (plan.durable() == null || plan.replicas() != null || plan.type().isInterface()) {
             return Set.of();

@@ -60,9 +60,9 @@ public enum PolicyAnnotation {
 
     /** The layer in which a policy acts. Each tier of a guarded method is a separate method in the woven class. */
     public enum Tier {
-        /** Whether and when an attempt is made. */
+        /** Policies that decide whether and when an attempt is made. */
         ATTEMPTS,
-        /** How the object's state is saved or rolled back in an attempt. */
+        /** Policies that save or roll back the object's state within an attempt. */
         STATE,
         /**
          * Settings shared by the policies of the attempts tier. They add no method, and are dropped if that tier is
@@ -77,7 +77,10 @@ public enum PolicyAnnotation {
     private final boolean onClass;
     private final boolean onField;
 
-    /** The targets are listed here because reading {@code @Target} creates a proxy, and the first takes 28 ms. */
+    /**
+     * Creates a constant. The allowed targets are passed in because reading {@code @Target} by reflection creates a
+     * proxy, and creating the first proxy takes 28 ms.
+     */
     PolicyAnnotation(Class<? extends Annotation> annotation, Tier tier, boolean onClass, boolean onField) {
         this.annotation = annotation;
         this.tier = tier;
@@ -111,7 +114,10 @@ public enum PolicyAnnotation {
         return onField;
     }
 
-    /** Whether rules and configuration may name it. Replay depends on the steps, so only code declares those. */
+    /**
+     * Returns whether rules and configuration may name this annotation. Workflows and steps can be declared only in
+     * code, because replay depends on them.
+     */
     public boolean isConfigurable() {
         return !isRecorded();
     }

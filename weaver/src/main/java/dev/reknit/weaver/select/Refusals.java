@@ -11,13 +11,13 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
-/** Methods that cannot be woven, whatever the annotation says, and why. */
+/** Determines which methods cannot be woven regardless of their annotations, and why. */
 final class Refusals {
     private static final String RESTRICTED = "Lkotlin/coroutines/RestrictsSuspension;";
     private static final String COLLECTOR = "kotlinx/coroutines/flow/FlowCollector";
     private static final String COROUTINES = "kotlin/coroutines/jvm/internal/";
 
-    /** The JDK's internal annotation, which has no effect in other classes. */
+    /** The JDK's internal annotation for caller-sensitive methods, which has no effect outside the JDK. */
     private static final String CALLER_SENSITIVE = "Ljdk/internal/reflect/CallerSensitive;";
 
     private Refusals() {}

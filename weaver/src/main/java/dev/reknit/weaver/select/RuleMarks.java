@@ -15,9 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records in a woven class which annotations and values came from rules, since the annotations do not show that. Each
- * mark is {@code place member policy} or {@code place member policy.attribute}, and just the place for a rule that
- * selected a method and gave nothing.
+ * Records in a woven class which annotations and values came from rules, since the annotations themselves do not show
+ * their origin. Each mark has the form {@code place member policy} or {@code place member policy.attribute}. If a rule
+ * selected a method but contributed nothing, its mark consists of the place alone.
  */
 public final class RuleMarks {
     private static final String SEPARATOR = " ";
@@ -65,7 +65,7 @@ public final class RuleMarks {
         return method.name() + method.descriptor() + SEPARATOR + policy;
     }
 
-    /** The rules that selected a method. */
+    /** Returns the locations of the rules that selected a method. */
     Collection<String> places() {
         return places;
     }

@@ -17,11 +17,11 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges a method's own or class-level annotation with the rules that select it. Each attribute comes from the first
- * source that sets it. A duration and its unit are taken together.
+ * Merges a method's own or class-level annotation with the rules that select the method. Each attribute comes from the
+ * first source that sets it. A duration and its unit are taken from the same source.
  *
- * <p>If rules conflict, the first wins, with a warning. An error would prevent a general rule and its exception from
- * sharing a file, and silence would hide a mistake.
+ * <p>If rules conflict, the first rule wins, and a warning is reported. An error would prevent a general rule and its
+ * exception from sharing a file, and no report at all would hide a mistake.
  */
 final class RuleMerge {
     private static final String ANNOTATION = "the annotation";

@@ -42,7 +42,7 @@ public interface Rules {
     /** The matches of the rules in one class. Not thread-safe. */
     @FunctionalInterface
     interface ForClass {
-        /** Nothing. */
+        /** The result for a class that no rule matches. */
         ForClass NOTHING = method -> List.of();
 
         /** Returns the annotations that are added to a method, in the order of the rules; may be empty. */

@@ -184,7 +184,10 @@ public final class Selection {
         }
     }
 
-    /** Configuration can replicate a class that logs effects, so its hazards are kept for the runtime to report. */
+    /**
+     * Runs the replay checks. If the class logs effects, the findings are kept as hazards for the runtime to report,
+     * because configuration can still replicate the class, which requires replay.
+     */
     private void checkReplay(Subject subject, Problems found) {
         JournalChoice choice = journal;
         if (choice != null && choice.logsEffects()) {
@@ -235,7 +238,10 @@ public final class Selection {
         }
     }
 
-    /** Compilers copy annotations onto bridges and forwarders: guarding both would multiply the policies. */
+    /**
+     * Returns whether a method is declared in the source rather than generated. Compilers copy annotations onto bridges
+     * and forwarders, and guarding those as well as their target would multiply the policies.
+     */
     private boolean isDeclared(MethodModel method) {
         boolean isBody = type.isWoven() && method.name().startsWith(Marks.PREFIX);
         return !method.isInitializer()
@@ -245,7 +251,10 @@ public final class Selection {
                 && !Forwarders.contain(type, method);
     }
 
-    /** Kotlin marks a function with a reified type parameter as synthetic, although it is in the source. */
+    /**
+     * Returns whether a method is a Kotlin function with a reified type parameter. Kotlin marks such a function as
+     * synthetic, although it is declared in the source.
+     */
     private boolean isReified(MethodModel method) {
         return method.signature() != null && !type.isWoven() && InlineFunctions.contain(type, method, index);
     }
@@ -284,7 +293,7 @@ public final class Selection {
      * Adds a method to the plan, unless it has an error. An invalid annotation from an interface, abstract method or
      * composed annotation is dropped instead, so that the other policies still apply.
      *
-     * @param before how many problems there were before those of the method
+     * @param before the number of problems that were found before this method was checked
      */
     private void add(MethodModel method, List<Applied> applied, boolean sound, int before) {
         boolean whole = sound;
@@ -370,7 +379,7 @@ public final class Selection {
                 method, acting, DeferredWork.isGuarded(method, index), ReadOnceTypes.isAmongParameters(method, index));
     }
 
-    /** Returns the error messages of a method, or those of its class if it has none. */
+    /** Returns the error messages of a method, or the error messages of its class if the method has none. */
     private String errors(int from) {
         List<String> own = texts(problems.subList(from, problems.size()));
         return String.join("; ", own.isEmpty() ? texts(problems) : own);
@@ -485,7 +494,10 @@ public final class Selection {
                 : marks.read(method, found);
     }
 
-    /** Whether the class is {@code @Replicated}, in which case even reads must involve the other members. */
+    /**
+     * Returns whether the class is {@code @Replicated}, in which case even reads must involve the other cluster
+     * members.
+     */
     private boolean isReplicated() {
         return index.annotation(type, Type.getDescriptor(Replicated.class)).isPresent();
     }
@@ -505,7 +517,10 @@ public final class Selection {
         return added;
     }
 
-    /** An annotation on the class is for instance methods with a body that others can call. */
+    /**
+     * Returns whether a class-level annotation applies to a method, which must be a non-private instance method with a
+     * body.
+     */
     static boolean isCoveredByClass(MethodModel method) {
         return hasBody(method) && !method.isStatic() && !method.has(Opcodes.ACC_PRIVATE);
     }
@@ -523,7 +538,10 @@ public final class Selection {
         return false;
     }
 
-    /** The object's lock and the undo log belong to a thread, so they cannot span a suspension. */
+    /**
+     * Removes the state policies from a suspend function. The object's lock and the undo log belong to a thread, so
+     * they cannot span a suspension.
+     */
     private List<Applied> withoutState(MethodModel method, List<Applied> applied) {
         List<Applied> rest = new ArrayList<>();
         for (Applied each : applied) {

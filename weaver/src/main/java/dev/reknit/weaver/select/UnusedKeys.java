@@ -56,7 +56,8 @@ final class UnusedKeys {
             return false;
         }
         if (scoped.isEmpty()) {
-            // A pool routes by the key of an interface method, which implementations may repeat.
+            // A pool routes calls by the key of an interface method, and implementations may repeat that @Key
+            // annotation.
             boolean mayBePooled = type.isInterface() || !type.interfaces().isEmpty();
             return !mayBePooled
                     && plan.problems().stream().noneMatch(each -> each.severity() == Problem.Severity.ERROR);

@@ -78,7 +78,7 @@ final class Accesses {
         try {
             return index.read(name);
         } catch (RuntimeException | LinkageError unreadable) {
-            return null; // weaving it will say why
+            return null; // the failure is reported when the class is woven
         }
     }
 
@@ -181,17 +181,20 @@ final class Accesses {
         return named;
     }
 
-    /** Returns whether no such access was found. */
+    /** Returns whether no access to another class's package-private or protected field was found. */
     boolean isEmpty() {
         return byAccessor.isEmpty() && touched.isEmpty();
     }
 
-    /** Returns whether a class is known to access such fields. */
+    /** Returns whether a class is known to access package-private or protected fields of other classes. */
     boolean isAccessor(String name) {
         return byAccessor.containsKey(name);
     }
 
-    /** Returns a class outside the given class's nest that was woven to log its writes to that class, or null. */
+    /**
+     * Returns a class outside the given class's nest that was woven to log its writes to fields of the given class, or
+     * null if there is none.
+     */
     @Nullable
     String wovenFor(String name) {
         return touched.get(name);

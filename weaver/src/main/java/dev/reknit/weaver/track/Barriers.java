@@ -8,12 +8,12 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Inserts barriers into a method: before a write, so that it can be rolled back, and after a read that may yield an
- * untracked object, so that the object is copied before the code uses it. No barrier contains a branch, so none needs a
- * stack map frame.
+ * Inserts barriers into a method. A barrier before a write lets the write be rolled back. A barrier after a read that
+ * may yield an untracked object copies that object before the code uses it. No barrier contains a branch, so none needs
+ * a stack map frame.
  *
  * <p>An object that the running method has created needs no barrier ({@link Operands}): every scope that is open now
- * was open at its creation, and after a rollback of any of them the object is unreachable.
+ * was already open when the object was created, so the object is unreachable after any of these scopes rolls back.
  */
 final class Barriers extends Operands {
     /** The additional operand stack slots that a barrier needs: for an array, an index and the undo log. */
@@ -64,7 +64,7 @@ final class Barriers extends Operands {
         this.construction = new Construction(body.isConstructor());
     }
 
-    /** How many barriers there are so far. */
+    /** Returns the number of barriers inserted so far. */
     int written() {
         return written;
     }
@@ -77,7 +77,7 @@ final class Barriers extends Operands {
         return writesArrays;
     }
 
-    /** Returns whether the code passes such arrays to code without barriers. */
+    /** Returns whether the code passes arrays that it has not created to code without barriers. */
     boolean letsArraysOut() {
         return letsArraysOut;
     }
@@ -188,7 +188,7 @@ final class Barriers extends Operands {
         return true;
     }
 
-    /** Whether an array that leaves the nest is to be saved first. */
+    /** Returns whether an array must be saved before it is passed to code outside the nest. */
     private boolean lets(Type array, Kind kind) {
         return kind != Kind.FRESH && !(kind == Kind.OWN && escapes.holdsValues(array));
     }
@@ -285,7 +285,7 @@ final class Barriers extends Operands {
         boolean any = barriers[0] != Barrier.NONE;
         for (int i = 0; i < arguments.length; i++) {
             if (arguments[i].getSort() == Type.ARRAY && escapes.holdsValues(arguments[i])) {
-                barriers[i + 1] = Barrier.NONE; // The array barrier has already saved it.
+                barriers[i + 1] = Barrier.NONE; // The array barrier has already saved this argument.
             }
             any |= barriers[i + 1] != Barrier.NONE;
         }

@@ -15,8 +15,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Redirects the collectors of a class to {@link NewCollectors}: those whose result is assigned to a saved field, and
- * within scopes also those whose result may reach one. Caches and indexes stay plain, as in {@link PlainCreations}.
+ * Redirects the collectors of a class to {@link NewCollectors}. This applies to collectors whose result is assigned to
+ * a saved field and, within scopes, also to collectors whose result may reach a saved field. Caches and indexes remain
+ * plain collections, as in {@link PlainCreations}.
  */
 final class CollectorSites extends ClassVisitor {
     private static final String RUNTIME = Type.getInternalName(NewCollectors.class);
@@ -25,7 +26,7 @@ final class CollectorSites extends ClassVisitor {
 
     private final PlainCreations fields;
 
-    /** By method, for each site in the order of the code. */
+    /** The destination of each collector call site in code order, keyed by method. */
     private final Map<String, List<Destination>> sites = new HashMap<>();
 
     private enum Destination {

@@ -2,8 +2,8 @@ package dev.reknit.weaver.track;
 
 /**
  * Distinguishes a constructor's call of {@code super(...)} or {@code this(...)} from the constructor calls for objects
- * that it creates. It is the first call without a pending {@code new}, because compilers emit the arguments, with any
- * objects that they create, directly before it.
+ * that it creates. That call is the first constructor call without a pending {@code new}, because compilers emit its
+ * arguments, including any objects that they create, directly before it.
  */
 final class Construction {
     private boolean complete;
@@ -36,7 +36,7 @@ final class Construction {
         return true;
     }
 
-    /** Whether the method's own object is constructed. */
+    /** Returns whether {@code this} has been initialized. */
     boolean isComplete() {
         return complete;
     }

@@ -30,7 +30,7 @@ final class ConstructorFields extends MethodVisitor {
     /** Whether the current expression has passed a comparator or clock to a constructor or factory. */
     private boolean holdsNamed;
 
-    /** Adds the fields that it names to a set. */
+    /** Creates the visitor. It adds to {@code named} the fields after which it names a comparator or clock. */
     ConstructorFields(MethodVisitor next, SavedClass saved, Set<String> named) {
         super(OpenedClassReader.ASM_API, next);
         this.saved = saved;
@@ -73,7 +73,8 @@ final class ConstructorFields extends MethodVisitor {
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
         if (opcode == Opcodes.PUTFIELD) {
-            // The parts of a state may share an injected clock that is itself not saved.
+            // Clock fields are prepared even if they are not saved, because parts of the state may share an injected
+            // clock.
             if (owner.equals(saved.name())
                     && descriptor.startsWith("L")
                     && (isSaved(name) || NAMED.contains(descriptor))) {

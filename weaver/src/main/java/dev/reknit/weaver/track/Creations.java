@@ -9,13 +9,16 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Replaces the creation of a JDK collection with that of its tracked twin. Classes that extend a collection keep their
- * superclass.
+ * Replaces the creation of a JDK collection with the creation of its tracked counterpart, called its twin. Classes that
+ * extend a collection keep their superclass.
  */
 final class Creations extends MethodVisitor {
     private static final String COLLECTIONS = "dev/reknit/runtime/state/collections/";
 
-    /** Since Java 21 these classes have methods whose types older versions lack, so they have a second twin. */
+    /**
+     * The classes that have a second twin, because since Java 21 they have methods that use types missing from older
+     * versions.
+     */
     private static final Set<String> SEQUENCED = Set.of("java/util/LinkedHashMap", "java/util/LinkedHashSet");
 
     private static final int JAVA_WITH_SEQUENCED = 21;

@@ -39,8 +39,8 @@ final class Decisions {
     }
 
     /**
-     * Records a tracked nest, and returns it. If another thread has decided first, returns that thread's nest, or null
-     * if it has left a member unwoven.
+     * Records a tracked nest, and returns it. If another thread has decided first, returns that thread's nest instead,
+     * or null if that thread has left a member unwoven.
      */
     synchronized @Nullable TrackedNest agree(NestMembers kin, TrackedNest nest) {
         for (String each : kin.members().keySet()) {
@@ -55,14 +55,17 @@ final class Decisions {
         return nest;
     }
 
-    /** Returns whether a class is already woven or left unwoven, so that it can get no barriers for further nests. */
+    /**
+     * Returns whether a class is already woven or left unwoven, so that it can no longer get barriers for further
+     * nests.
+     */
     synchronized boolean isDone(String name) {
         return passed.contains(name) || given.containsKey(name);
     }
 
     /**
      * Records that classes need barriers for a nest that is about to be tracked. Returns false, without any change, if
-     * one of them is already done.
+     * one of the classes is already woven or left unwoven.
      */
     synchronized boolean bind(Collection<String> classes) {
         for (String each : classes) {
@@ -103,8 +106,8 @@ final class Decisions {
     }
 
     /**
-     * Records that a class must read the time and random values through the journal. Returns false if it is already
-     * done without that.
+     * Records that a class must read the time and random values through the journal. Returns false if the class was
+     * already woven or left unwoven without that rewrite.
      */
     synchronized boolean record(String name) {
         if (!isDone(name)) {

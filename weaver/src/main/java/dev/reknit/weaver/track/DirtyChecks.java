@@ -26,7 +26,7 @@ import net.bytebuddy.jar.asm.Type;
  * inserted code has no branch, so it needs no stack map frame.
  */
 final class DirtyChecks extends Operands {
-    /** The extra stack slots for keeping the object below a value of two slots. */
+    /** The extra stack slots needed to keep the object below a two-slot value. */
     private static final int STACK = 2;
 
     private final OpenFields open;
@@ -74,7 +74,10 @@ final class DirtyChecks extends Operands {
         }
     }
 
-    /** Whether the object has a mark is known only at run time. */
+    /**
+     * Emits an access to a field that is not logged, followed by a call into the runtime, because only the runtime
+     * knows whether the object has a mark.
+     */
     private void useOpen(int opcode, String owner, String name, String descriptor) {
         int slots = opcode == Opcodes.PUTFIELD ? Type.getType(descriptor).getSize() : 0;
         Kind object = operand(slots);
@@ -108,7 +111,7 @@ final class DirtyChecks extends Operands {
         call(declaring, owner, Names.WROTE, "Z");
     }
 
-    /** Leaves the object on the stack. */
+    /** Emits a field write that leaves the object on the stack. */
     private void putAndKeep(String owner, String name, String descriptor) {
         if (Type.getType(descriptor).getSize() == 1) {
             mv.visitInsn(Opcodes.SWAP);
@@ -124,7 +127,7 @@ final class DirtyChecks extends Operands {
         super.visitFieldInsn(Opcodes.PUTFIELD, owner, name, descriptor);
     }
 
-    /** Leaves the value on the stack, and above it the object and the value. */
+    /** Emits a field read that leaves the value, the object, and the value again on the stack, from bottom to top. */
     private void getAndKeep(String owner, String name, String descriptor) {
         mv.visitInsn(Opcodes.DUP);
         super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
@@ -159,7 +162,10 @@ final class DirtyChecks extends Operands {
         mv.visitMethodInsn(Opcodes.INVOKESTATIC, seen, name, descriptor, false);
     }
 
-    /** Returns false for a {@code this} that may be uninitialized, which no other code can have seen. */
+    /**
+     * Returns whether an operand is certainly initialized. Returns false for a {@code this} that may be uninitialized,
+     * which no other code can have seen.
+     */
     private boolean isWhole(Kind object) {
         return construction.isComplete() || (object != Kind.SELF && object != Kind.UNKNOWN);
     }

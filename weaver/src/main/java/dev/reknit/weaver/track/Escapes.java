@@ -28,7 +28,10 @@ final class Escapes {
             "compare",
             "compareUnsigned");
 
-    /** Classes whose methods only read their array arguments, each with the exceptions. */
+    /**
+     * The classes whose methods only read their array arguments, each mapped to the methods that are exceptions to this
+     * rule.
+     */
     private static final Map<String, Set<String>> READING = Map.of(
             "java/lang/String", Set.of("getChars", "getBytes"),
             "java/lang/StringBuilder", Set.of("getChars"),
@@ -82,7 +85,10 @@ final class Escapes {
                         || method.has(Opcodes.ACC_FINAL));
     }
 
-    /** Whether a call site may write to an array that it is given: not if that is passed to a lambda of the class. */
+    /**
+     * Returns whether a dynamic call site may write to an array that it receives. Returns false if the array is passed
+     * to a lambda of this class.
+     */
     boolean mayWrite(Handle bootstrap, Object... arguments) {
         if (READING_BOOTSTRAPS.contains(bootstrap.getOwner())) {
             return false;

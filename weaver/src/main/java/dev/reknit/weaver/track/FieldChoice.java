@@ -82,7 +82,7 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
         return (field.access() & Opcodes.ACC_PUBLIC) == 0 && !isPrivate(field) && !field.isStatic();
     }
 
-    /** Returns whether a field's declared type leaves open whether its value is tracked. */
+    /** Returns whether a field's declared type does not determine whether its value is tracked. */
     boolean isUncertain(FieldModel field) {
         return !field.descriptor().startsWith("[") && !isShared(field.descriptor());
     }

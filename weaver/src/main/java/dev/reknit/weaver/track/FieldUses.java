@@ -39,7 +39,10 @@ final class FieldUses extends ClassVisitor {
         return this;
     }
 
-    /** Returns the references that are used in this way, with their declarations. */
+    /**
+     * Returns the references to fields that the class writes or reads a mutable value from, mapped to their
+     * declarations.
+     */
     Map<MemberReference, MemberReference> found() {
         return found;
     }

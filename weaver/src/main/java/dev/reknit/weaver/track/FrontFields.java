@@ -32,7 +32,10 @@ public final class FrontFields extends ClassVisitor {
         this.visited = redundant;
     }
 
-    /** Returns the plan, with its replicas replaced by errors if there is such code. */
+    /**
+     * Returns the plan unchanged if no code may access a field of the proxy; otherwise returns a plan without replicas
+     * and with errors.
+     */
     public static ClassPlan checked(ClassPlan plan, byte[] classFile, ClassIndex index) {
         ClassModel type = plan.type();
         if (plan.replicas() == null || type.isWoven()) {

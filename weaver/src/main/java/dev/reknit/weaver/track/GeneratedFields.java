@@ -32,10 +32,13 @@ final class GeneratedFields {
     private final Predicate<String> isLibrary;
     private final Set<String> fields = new TreeSet<>();
 
-    /** The parameters that another constructor fills with a generated value: a descriptor, then a local variable. */
+    /**
+     * The parameters to which another constructor passes a generated value. Each entry is the constructor's descriptor
+     * followed by the number of the local variable.
+     */
     private final Set<String> parameters = new HashSet<>();
 
-    /** Whether methods return such a value; false while one is being read. */
+    /** Whether each method returns a generated value; false while the method is being analysed. */
     private final Map<Use, Boolean> results = new HashMap<>();
 
     private GeneratedFields(ClassModel type, ClassIndex index) {
@@ -45,7 +48,7 @@ final class GeneratedFields {
         this.isLibrary = CallGraph.ofLibraries(type);
     }
 
-    /** Returns the names of the saved fields of a class that are initialized this way. */
+    /** Returns the names of the saved final fields of a class that are initialized from a clock or a random source. */
     static Set<String> of(ClassModel type, SavedClass saved, ClassIndex index) {
         Set<String> finals = new TreeSet<>();
         for (FieldModel each : saved.fields()) {
@@ -112,7 +115,8 @@ final class GeneratedFields {
         private final Set<Type> produced = new HashSet<>();
 
         /**
-         * The variables that the method has declared, and those of them that the current statement reads as objects.
+         * {@code declared} holds the local variables that the method has declared; {@code receivers} holds the declared
+         * variables that the current statement reads as objects.
          */
         private final Set<Integer> declared = new HashSet<>();
 
@@ -202,7 +206,9 @@ final class GeneratedFields {
             }
         }
 
-        /** A statement without a result may have put the value into a builder or an array. */
+        /**
+         * Ends a statement. A statement without a result may have stored the generated value in a builder or an array.
+         */
         private void endStatement() {
             if (generated) {
                 locals.addAll(receivers);

@@ -46,7 +46,10 @@ public final class HelperRewriter extends ClassVisitor {
         return name.equals("<clinit>") ? new ReferencesOnly(next) : new RecordedCalls(SecureRandoms.around(next, name));
     }
 
-    /** A method reference in a constant is called later, by whichever call. */
+    /**
+     * Rewrites only the method references of a static initializer. A reference that is stored in a constant is invoked
+     * later, possibly within a journaled call.
+     */
     private static final class ReferencesOnly extends MethodVisitor {
         ReferencesOnly(MethodVisitor next) {
             super(OpenedClassReader.ASM_API, next);

@@ -12,11 +12,12 @@ import net.bytebuddy.jar.asm.Opcodes;
 
 /**
  * Identifies the classes that must not get a constructor for loading saved state. Spring injects through a component's
- * constructor only if reflection shows no other, even a synthetic one, so an added constructor would keep the
- * application from starting.
+ * constructor only if reflection shows no other constructor, not even a synthetic one, so an added constructor would
+ * keep the application from starting.
  *
- * <p>Durable objects need none: their own constructor creates them, and the saved state is then filled in. Nor do other
- * components, which are not state: a field that refers to one must be ephemeral.
+ * <p>Durable objects need no such constructor: their own constructor creates them, and the saved state is then filled
+ * in. Other components do not need one either, because they are not state: a field that refers to a component must be
+ * ephemeral.
  */
 record Injected(ClassIndex index) {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
@@ -28,8 +29,8 @@ record Injected(ClassIndex index) {
     }
 
     /**
-     * Returns whether Spring instantiates this class or a superclass, whose constructor an added one would have to
-     * call.
+     * Returns whether Spring instantiates this class or a superclass. Superclasses matter because an added constructor
+     * would have to call theirs.
      */
     private boolean isInjected(ClassModel type, Set<String> seen) {
         boolean here = (type.access() & Opcodes.ACC_ABSTRACT) == 0

@@ -14,7 +14,7 @@ import net.bytebuddy.utility.OpenedClassReader;
  * another class, such as {@code addAll} or {@code String.join}.
  */
 final class Iterations extends MethodVisitor {
-    /** A copy of an object and its argument. */
+    /** The extra stack slots for a copy of an object and of its argument. */
     private static final int STACK = 2;
 
     private static final Set<String> TYPES = Set.of(
@@ -80,8 +80,8 @@ final class Iterations extends MethodVisitor {
     }
 
     /**
-     * Redirects references such as {@code Set::stream}, which unwoven code invokes. A serializable reference is
-     * identified by the name of its method, so it stays.
+     * Redirects references such as {@code Set::stream}, which unwoven code invokes. A serializable reference is left
+     * unchanged, because it is identified by the name of its method.
      */
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {

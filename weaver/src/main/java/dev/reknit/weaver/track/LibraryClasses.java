@@ -31,7 +31,9 @@ final class LibraryClasses {
         this.scope = scope;
     }
 
-    /** Counts the packages and the jar or folder of a class with state or steps as the application's. */
+    /**
+     * Registers the packages, and the jar or folder, of a class with state or steps as belonging to the application.
+     */
     void addApplication(String name) {
         if (seen.add(name)) {
             packages.add(Application.of(name).prefix());
@@ -39,7 +41,10 @@ final class LibraryClasses {
         }
     }
 
-    /** Returns whether a class is a library's, or inherits the serialized form of one, as a generated message does. */
+    /**
+     * Returns whether a class belongs to a library, or inherits the serialized form of a library class, as a generated
+     * message class does.
+     */
     boolean contains(String name) {
         ClassModel type = index.find(name).orElse(null);
         if (type == null || type.isWoven()) {
@@ -53,7 +58,10 @@ final class LibraryClasses {
         return false;
     }
 
-    /** Returns whether a superclass has to stay unwoven, also for a subclass in the application. */
+    /**
+     * Returns whether a class is a library class with a custom serialized form. Such a class must stay unwoven, even if
+     * the application has a subclass of it.
+     */
     boolean hasForm(String name) {
         ClassModel type = index.find(name).orElse(null);
         return type != null && isForeign(type) && SerialForms.isDefined(type, index);
@@ -71,12 +79,15 @@ final class LibraryClasses {
         String origin = scope.location(type.name());
         if (origins.contains(origin)) {
             return origin.startsWith("jar:")
-                    && SerialForms.isDefined(type, index); // The jar includes its dependencies.
+                    && SerialForms.isDefined(type, index); // An application jar may bundle libraries.
         }
         return !needsWeaving(type);
     }
 
-    /** Only woven code honours Reknit's annotations, and treats transient fields as those of the application. */
+    /**
+     * Returns whether a class must be woven to be saved correctly. Only woven code honours Reknit's annotations, and
+     * treats transient fields as in application classes.
+     */
     private boolean needsWeaving(ClassModel type) {
         byte[] classFile =
                 scope.covers(type.name()) && !SerialForms.isDefined(type, index) ? index.read(type.name()) : null;
@@ -94,7 +105,7 @@ final class LibraryClasses {
                 || LibraryTransients.areDerived(type, index);
     }
 
-    /** Removes the superclasses that no woven class of the state needs. */
+    /** Returns the superclasses in a state, without those that no woven class of the state needs. */
     Set<String> inherited(StateTypes types) {
         Set<String> needed = new HashSet<>();
         for (String each : types.declared()) {

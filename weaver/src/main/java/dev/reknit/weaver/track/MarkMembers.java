@@ -92,7 +92,7 @@ final class MarkMembers {
         code.visitEnd();
     }
 
-    /** {@code long newborn = UndoLog.newborn(); if (newborn != 0) { self.mark = newborn; }} */
+    /** Generates {@code long newborn = UndoLog.newborn(); if (newborn != 0) { self.mark = newborn; }}. */
     private void born() {
         int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
         MethodVisitor code = into.visitMethod(access, Names.BORN, "(L" + owner + ";)V", null, null);
@@ -113,8 +113,9 @@ final class MarkMembers {
     }
 
     /**
-     * No other thread has the object yet, so a plain write through a {@code VarHandle} avoids the fence of a volatile
-     * write, if the class file version supports dynamic constants.
+     * Emits the first write of the mark. No other thread can see the object yet, so a plain write through a
+     * {@code VarHandle} is used to avoid the fence of a volatile write, provided that the class file version supports
+     * dynamic constants.
      */
     private void setFirst(MethodVisitor code) {
         if (hasDynamicConstants) {
@@ -154,7 +155,7 @@ final class MarkMembers {
         code.visitJumpInsn(Opcodes.IFGE, to);
     }
 
-    /** {@code if (self.mark << 1 < 0) Keeper.handingOut(self, part);} */
+    /** Generates {@code if (self.mark << 1 < 0) Keeper.handingOut(self, part);}. */
     private void met(int access) {
         MethodVisitor code = method(access, Names.MET, "(L" + owner + ";Ljava/lang/Object;)V");
         Label done = new Label();
@@ -174,7 +175,7 @@ final class MarkMembers {
         code.visitEnd();
     }
 
-    /** {@code if (self.mark < 0) Keeper.written(self, known);} */
+    /** Generates {@code if (self.mark < 0) Keeper.written(self, known);}. */
     private void wrote(int access) {
         MethodVisitor code = method(access, Names.WROTE, "(L" + owner + ";Z)V");
         Label done = new Label();

@@ -46,7 +46,7 @@ record MarkSubclasses(
         if (type.isWoven()) {
             return Names.isMarked(type);
         }
-        tracked.is(type.name(), subclass); // Forces the decision on that class.
+        tracked.is(type.name(), subclass); // Forces the tracking decision for this superclass.
         TrackedNest other = decisions.nest(type.name());
         return other != null && other.marks(type.name());
     }

@@ -80,8 +80,8 @@ final class Members {
     }
 
     /**
-     * {@code if (level == LEVEL) { this.stamp = stamp; this.b = log.take...; this.a = log.take...; } else super.undo(level, stamp,
-     * log);}
+     * Generates {@code if (level == LEVEL) { this.stamp = stamp; this.b = log.take...; this.a = log.take...; } else
+     * super.undo(level, stamp, log);}.
      */
     private void undo() {
         String descriptor = "(IJ" + Names.LOG_DESCRIPTOR + ")V";
@@ -164,7 +164,10 @@ final class Members {
         end(code, Opcodes.ARETURN, 1, 1);
     }
 
-    /** {@code this.lock = lock; if (lock == null) { this.stamp = 0; super.lock(null); }} Null is what a clone is given. */
+    /**
+     * Generates {@code this.lock = lock; if (lock == null) { this.stamp = 0; super.lock(null); }}. A null lock is
+     * passed to reset a clone.
+     */
     private void setLock() {
         String descriptor = "(" + Names.INSTANCE_LOCK_DESCRIPTOR + ")V";
         MethodVisitor code = method(CALLED_BY_LOG, Names.LOCK, descriptor);
@@ -254,7 +257,10 @@ final class Members {
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "put", descriptor, false);
     }
 
-    /** {@code if (self != null && self.stamp != log.epoch()) save(self, log);} The write itself throws for null. */
+    /**
+     * Generates {@code if (self != null && self.stamp != log.epoch()) save(self, log);}. If the object is null, the
+     * subsequent field write throws.
+     */
     private void touch() {
         MethodVisitor code = method(tracked.calledByWriters(), Names.TOUCH, "(" + self + Names.LOG_DESCRIPTOR + ")V");
         Label done = new Label();
@@ -274,7 +280,7 @@ final class Members {
         end(code, Opcodes.RETURN, 4, 2);
     }
 
-    /** {@code UndoLog log = UndoLog.current(); if (log != null) touch(self, log);} */
+    /** Generates {@code UndoLog log = UndoLog.current(); if (log != null) touch(self, log);}. */
     private void touchWithoutLog() {
         MethodVisitor code = method(tracked.calledByWriters(), Names.TOUCH, "(" + self + ")V");
         Label done = new Label();

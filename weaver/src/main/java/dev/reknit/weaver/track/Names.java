@@ -77,17 +77,20 @@ final class Names {
         return has(woven, SAVEABLE, SAVEABLE_FACE);
     }
 
-    /** Earlier versions declared the interface itself, rather than its subtype. */
+    /**
+     * Returns whether a woven class implements an interface or its subtype. Classes woven by earlier versions implement
+     * the interface itself.
+     */
     private static boolean has(ClassModel woven, String itself, String face) {
         return woven.interfaces().contains(face) || woven.interfaces().contains(itself);
     }
 
-    /** The body of a method that runs while a scope is open. */
+    /** Returns the name of the variant of a method body that runs while a scope is open. */
     static String scoped(String method) {
         return Marks.PREFIX + "scoped$" + method;
     }
 
-    /** The type of that body: the log comes first. */
+    /** Returns the descriptor of the scoped variant of a body, which takes the log as its first parameter. */
     static String scopedDescriptor(String descriptor) {
         return "(" + LOG_DESCRIPTOR + descriptor.substring(1);
     }

@@ -31,9 +31,9 @@ final class NestChoice {
     /**
      * Prepares a choice.
      *
-     * @param fields what becomes of the fields of the nest
-     * @param isExtended whether a class is known to be a superclass of one that is tracked
-     * @param java the lowest version of Java that the classes will run on, as far as it is known
+     * @param fields decides whether each field of the nest is logged or copied
+     * @param isExtended tests whether a class is known to be a superclass of a tracked class
+     * @param java the lowest Java version that the classes will run on, as far as it is known
      */
     NestChoice(NestMembers kin, FieldChoice fields, Superclasses superclasses, Predicate<String> isExtended, int java) {
         this.kin = kin;
@@ -99,8 +99,8 @@ final class NestChoice {
     }
 
     /**
-     * Returns whether a class is immutable, so that the runtime shares its instances. A class with subclasses must be
-     * tracked for their sake.
+     * Returns whether a class is immutable, so that the runtime shares its instances. A class with subclasses does not
+     * qualify, because it must be tracked for the subclasses to be tracked.
      */
     private boolean isValue(ClassModel type) {
         boolean extended = (type.access() & Opcodes.ACC_ABSTRACT) != 0

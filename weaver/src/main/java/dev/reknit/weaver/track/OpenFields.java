@@ -14,7 +14,10 @@ import net.bytebuddy.jar.asm.Opcodes;
  * obtained it along another path, such as a transient index, so these accesses need their own barriers.
  */
 record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
-    /** Whether an instruction writes such a field, or reads from it something that can be changed and is no array. */
+    /**
+     * Returns whether an instruction writes a field that is not logged, or reads a mutable value other than an array
+     * from such a field.
+     */
     boolean isUsed(int opcode, String owner, String name, String descriptor) {
         if ((opcode != Opcodes.PUTFIELD && opcode != Opcodes.GETFIELD)
                 || nest.saved().isEmpty()

@@ -20,15 +20,18 @@ import net.bytebuddy.utility.OpenedClassReader;
 abstract class Operands extends MethodVisitor {
     /** The known kind of an operand. */
     enum Kind {
-        /** Nothing; it may even be an object under construction. */
+        /** Nothing is known; the operand may even be an object under construction. */
         UNKNOWN,
         /** An initialized object, or a primitive. */
         OTHER,
         /** The object that the constructor constructs. */
         SELF,
-        /** Created here, and on the stack ever since. An array holds only the elements that this code has stored. */
+        /**
+         * An object that this method has created, and that has been on the stack ever since. If it is an array, it
+         * holds only the elements that this code has stored.
+         */
         FRESH,
-        /** It was created here, and kept in a local variable since. */
+        /** An object that this method has created, and has kept in a local variable since. */
         OWN
     }
 
@@ -42,7 +45,7 @@ abstract class Operands extends MethodVisitor {
     /**
      * Creates the visitor.
      *
-     * @param version of the class file; from 51 on, there is a frame wherever a jump leads to
+     * @param version the class file version; from version 51 on, every jump target has a stack map frame
      */
     Operands(MethodVisitor next, int version, boolean isConstructor) {
         super(OpenedClassReader.ASM_API, next);
@@ -50,7 +53,7 @@ abstract class Operands extends MethodVisitor {
         this.framesShowTargets = version >= Opcodes.V1_7;
     }
 
-    /** Whether the running call has created it. */
+    /** Returns whether the running call has created an operand of this kind. */
     static boolean isNew(Kind kind) {
         return kind == Kind.SELF || kind == Kind.FRESH || kind == Kind.OWN;
     }
@@ -60,7 +63,7 @@ abstract class Operands extends MethodVisitor {
         return isKnown(above) ? stack[size - 1 - above] : Kind.UNKNOWN;
     }
 
-    /** Returns whether the operand that is {@code above} slots below the top of the stack is tracked. */
+    /** Returns whether the simulated stack includes the operand that is {@code above} slots below the top. */
     final boolean isKnown(int above) {
         return above < size;
     }
@@ -71,8 +74,8 @@ abstract class Operands extends MethodVisitor {
     }
 
     /**
-     * Whether the object was {@linkplain #hideSelf hidden}, and the code has only used its fields since, in a straight
-     * line.
+     * Returns whether the object under construction was {@linkplain #hideSelf hidden}, and only straight-line code that
+     * uses nothing but its fields has followed.
      */
     final boolean isSelfHidden() {
         return selfHidden;
@@ -108,7 +111,7 @@ abstract class Operands extends MethodVisitor {
         size = Math.max(0, size - slots);
     }
 
-    /** Copies the uppermost slots to a place below some others. */
+    /** Copies the top {@code slots} slots, and inserts the copy beneath the next {@code below} slots. */
     private void duplicate(int slots, int below) {
         Kind[] moved = new Kind[slots + below];
         for (int i = 0; i < moved.length; i++) {

@@ -97,7 +97,10 @@ record Outdated(
                 && !mayHoldBeans();
     }
 
-    /** Only the runtime knows whether a constructor's argument in a final field is a bean, and so is not saved. */
+    /**
+     * Returns whether a final field that holds a constructor argument may hold a Spring bean. Only the runtime knows
+     * whether the argument is a bean, and therefore is not saved.
+     */
     private boolean mayHoldBeans() {
         return index.find("org/springframework/beans/factory/BeanFactory").isPresent()
                 && type.methods().stream()

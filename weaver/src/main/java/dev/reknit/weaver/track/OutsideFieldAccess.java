@@ -68,7 +68,7 @@ final class OutsideFieldAccess {
         return accesses.names();
     }
 
-    /** A quick test of whether a class may need barriers for other classes, or others have barriers for it. */
+    /** Tests quickly whether a class may need barriers for other classes, or other classes may have barriers for it. */
     boolean mayConcern(byte[] classFile) {
         if (accesses.isEmpty()) {
             return false;

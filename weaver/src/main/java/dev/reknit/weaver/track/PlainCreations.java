@@ -26,7 +26,10 @@ final class PlainCreations extends ClassVisitor {
     private final TrackedNest nest;
     private final Map<String, BitSet> found = new HashMap<>();
 
-    /** By method, the calls of {@code newKeySet} whose result goes into a field of the state, or out of a lambda. */
+    /**
+     * The calls of {@code newKeySet} whose result is stored in a state field or returned from a lambda, keyed by
+     * method.
+     */
     private final Map<String, BitSet> keySets = new HashMap<>();
 
     private PlainCreations(ClassModel type, TrackedNest nest) {
@@ -43,10 +46,11 @@ final class PlainCreations extends ClassVisitor {
     }
 
     /**
-     * Returns a method visitor that lets these creations bypass the visitor that replaces the others.
+     * Returns a method visitor that lets creations for fields outside the state bypass the visitor that replaces all
+     * other creations.
      *
      * @param replacing the visitor that replaces creations
-     * @param next the visitor after it
+     * @param next the visitor that follows {@code replacing}
      */
     MethodVisitor around(MethodVisitor replacing, MethodVisitor next, String method, String descriptor) {
         BitSet plain = found.get(method + descriptor);
@@ -100,7 +104,7 @@ final class PlainCreations extends ClassVisitor {
         }
     }
 
-    /** Finds the constructor calls whose result is assigned directly to such a field. */
+    /** Finds the constructor calls whose result is assigned directly to a field outside the state. */
     private final class Finder extends Numbered {
         private final String key;
         private int last = -1;
@@ -187,7 +191,7 @@ final class PlainCreations extends ClassVisitor {
         }
     }
 
-    /** Routes the creations that were found around the visitor that replaces them. */
+    /** Lets the creations that the finder has found bypass the visitor that would replace them. */
     private static final class Bypass extends Numbered {
         private final MethodVisitor next;
         private final BitSet plain;

@@ -59,7 +59,7 @@ final class Prologue extends MethodVisitor {
         super.visitInsn(Opcodes.POP);
         super.visitLabel(body);
         super.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
-        super.visitInsn(Opcodes.NOP); // keeps this frame apart from one that the method may begin with
+        super.visitInsn(Opcodes.NOP); // separates this frame from a frame at the start of the original code
     }
 
     private void callScoped() {

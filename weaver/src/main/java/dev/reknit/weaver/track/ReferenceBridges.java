@@ -20,9 +20,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives method references the {@linkplain TouchBarriers barriers} that a direct call would have, by a static method in
- * between. Serializable references stay as they are, since their serial form names the method. The same kind
- * of method registers the source of a view that code may keep.
+ * Gives method references the {@linkplain TouchBarriers barriers} that a direct call would have, by routing them
+ * through a generated static bridge method. Serializable references are left unchanged, since their serial form names
+ * the target method. A bridge method also registers the source of a view that code may keep.
  */
 final class ReferenceBridges {
     private static final int STACK = 5;
@@ -30,7 +30,7 @@ final class ReferenceBridges {
     private final ClassModel type;
     private final TouchRules rules;
 
-    /** By target and descriptor. */
+    /** The generated bridges, keyed by target and descriptor. */
     private final Map<String, Bridge> bridges = new LinkedHashMap<>();
 
     private record Bridge(String name, String descriptor, Handle target, int line, boolean registersView) {}

@@ -55,7 +55,7 @@ final class SavedChoice {
         this.injected = new Injected(index);
     }
 
-    /** The classes, by internal name. */
+    /** Returns the saveable classes, by internal name. */
     Map<String, SavedClass> choose() {
         Map<String, SavedClass> saved = new LinkedHashMap<>();
         for (Member each : kin.members().values()) {
@@ -89,7 +89,10 @@ final class SavedChoice {
         return Optional.of(new SavedClass(type.name(), chained, made, fields, classes, reflects));
     }
 
-    /** The constant that names the fields separates them by blanks. */
+    /**
+     * Returns whether the name of a class or of a field contains whitespace. Such names cannot be saved, because the
+     * constant that lists the fields separates names by spaces.
+     */
     private static boolean hasOddNames(ClassModel type) {
         return type.name().chars().anyMatch(Character::isWhitespace)
                 || type.fields().stream().anyMatch(each -> each.name().chars().anyMatch(Character::isWhitespace));

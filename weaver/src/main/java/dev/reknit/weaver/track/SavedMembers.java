@@ -28,7 +28,7 @@ final class SavedMembers {
     private static final String TO = "(L" + Names.WRITER + ";)V";
     private static final String FROM = "(L" + Names.READER + ";)V";
 
-    /** The object, a writer, a number of two slots. */
+    /** The stack slots for the object, a writer, and a two-slot number. */
     private static final int STACK = 4;
 
     private final ClassVisitor into;
@@ -142,7 +142,10 @@ final class SavedMembers {
         end(code, stack);
     }
 
-    /** Recovery evaluates them for final fields that a stored object lacks, and for comparators. */
+    /**
+     * Generates methods that evaluate field initializers. Recovery calls them for final fields that a stored object
+     * lacks, and for comparators.
+     */
     private void initializers(Set<String> named, UnaryOperator<MethodVisitor> creations) {
         Map<String, Initializer> initializers = TransientInitializers.ofSaved(type, index);
         for (FieldModel each : saved.fields()) {

@@ -44,7 +44,7 @@ final class Scan extends ClassVisitor {
         this.checkpointed = checkpointed;
     }
 
-    /** A method that has barriers; null if it has none. */
+    /** Returns the findings for a method, or null if the method needs no barriers. */
     @Nullable
     Found find(String name, String descriptor) {
         return methods.get(name + descriptor);

@@ -14,8 +14,8 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a method's code into that of a method with the undo log as its first parameter, shifting the other local
- * variables up by one. Annotations, parameter names and attributes are dropped. Expects expanded frames.
+ * Converts a method's code into the code of a method that takes the undo log as its first parameter, shifting the other
+ * local variables up by one. Annotations, parameter names and attributes are dropped. Expects expanded frames.
  */
 final class ScopedBody extends MethodVisitor {
     private final int log;

@@ -7,14 +7,18 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Passes each {@code SecureRandom} that code creates or reads from a field through {@link
- * dev.reknit.runtime.journal.Recorded}. Replacing the generator, not its calls, also covers libraries that it is given to.
+ * Passes each {@code SecureRandom} that code creates or reads from a field through
+ * {@link dev.reknit.runtime.journal.Recorded}. Replacing the generator, not its calls, also covers libraries that it is
+ * given to.
  */
 final class SecureRandoms extends MethodVisitor {
     private static final String TYPE = "java/security/SecureRandom";
     private static final String DESCRIPTOR = "L" + TYPE + ";";
 
-    /** Allocations whose constructor is yet to be called; a subclass calls one without an allocation. */
+    /**
+     * The number of allocations whose constructor has not been called yet. A subclass constructor calls its super
+     * constructor without an allocation.
+     */
     private int allocated;
 
     private boolean justAllocated;
@@ -23,7 +27,10 @@ final class SecureRandoms extends MethodVisitor {
         super(OpenedClassReader.ASM_API, next);
     }
 
-    /** Leaves class initializers alone, which do not run in the same call in each process. */
+    /**
+     * Wraps the visitor of a method, unless the method is a class initializer, which does not run within the same call
+     * in each process.
+     */
     static MethodVisitor around(MethodVisitor next, String method) {
         return method.equals("<clinit>") ? next : new SecureRandoms(next);
     }
@@ -44,12 +51,12 @@ final class SecureRandoms extends MethodVisitor {
     public void visitTypeInsn(int opcode, String type) {
         justAllocated = opcode == Opcodes.NEW && type.equals(TYPE);
         super.visitTypeInsn(opcode, type);
-        if (opcode == Opcodes.CHECKCAST && type.equals(TYPE)) { // As from a ThreadLocal or a Supplier.
+        if (opcode == Opcodes.CHECKCAST && type.equals(TYPE)) { // For example, from a ThreadLocal or a Supplier.
             replaceBy("secureRandom");
         }
     }
 
-    /** The Eclipse compiler omits the DUP if the object is not used. */
+    /** Counts an allocation only if a DUP follows it. The Eclipse compiler omits the DUP if the object is not used. */
     @Override
     public void visitInsn(int opcode) {
         allocated += justAllocated && opcode == Opcodes.DUP ? 1 : 0;

@@ -88,7 +88,7 @@ public final class Survey {
             }
             return durable || !methods.isEmpty();
         } catch (RuntimeException unreadable) {
-            return false; // weaving it will say why
+            return false; // the failure is reported when the class is woven
         }
     }
 

@@ -15,7 +15,10 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which operands of a call may be changed without a barrier, and so need one of {@code TouchLog}. */
+/**
+ * Decides which operands of a call may be changed by code without barriers, and therefore need a {@code TouchLog}
+ * barrier before the call.
+ */
 final class TouchRules {
     private static final String ATOMIC = "Ldev/reknit/Atomic;";
 
@@ -29,7 +32,7 @@ final class TouchRules {
             dev/reknit/runtime/encoding/ConstructorValues
             """);
 
-    /** The methods of those classes that nevertheless write to an argument. */
+    /** The methods of the {@code HARMLESS} classes that nevertheless write to an argument. */
     private static final List<String> NOT_HARMLESS = words("appendReplacement appendTail formatTo");
 
     private static final List<String> CURSORS =
@@ -50,7 +53,7 @@ final class TouchRules {
     /** Methods of any class that only read. */
     private static final List<String> COMPARING = words("equals hashCode toString compareTo getClass");
 
-    /** Methods of the JDK's mutable classes that neither write nor return a view that can. */
+    /** Methods of the JDK's mutable classes that neither write nor return a writable view. */
     private static final Set<String> READING = Set.copyOf(words("""
             get getOrDefault getFirst getLast getKey getValue getTime getInt getLong getShort getChar getFloat getDouble
             size isEmpty contains containsKey containsValue containsAll indexOf lastIndexOf peek peekFirst peekLast
@@ -118,7 +121,10 @@ final class TouchRules {
         CALLBACK,
         /** A supplier of the collection that a collector fills. */
         SUPPLYING,
-        /** In place of the receiver's: the call hands work to another thread, waits for such work, or does both. */
+        /**
+         * This constant and the next two replace the receiver's barrier. They mean, respectively, that the call hands
+         * work to another thread, waits for such work, or does both.
+         */
         FORKING,
         JOINING,
         PARALLEL
@@ -159,7 +165,10 @@ final class TouchRules {
         return enabled;
     }
 
-    /** The barriers of a call: that of the receiver, then one for each argument; null if it needs none. */
+    /**
+     * Returns the barriers of a call: the receiver's first, then one for each argument. Returns null if the call needs
+     * no barriers.
+     */
     Barrier @Nullable [] of(int opcode, String owner, String name, String descriptor) {
         if (!enabled
                 || COMPARING.contains(name)
@@ -244,7 +253,7 @@ final class TouchRules {
         return enabled && VIEWS.contains(name) && isCollection(owner);
     }
 
-    /** Whether a field's type is one of the JDK's that write to an object which they hide. */
+    /** Returns whether a field's type is a JDK type that writes to an underlying object which it does not expose. */
     boolean isCursor(String descriptor) {
         return enabled && startsWithAny(descriptor, CURSORS);
     }
@@ -278,7 +287,7 @@ final class TouchRules {
         }
     }
 
-    /** The barrier of an argument that the JDK calls, if it is a function. */
+    /** Returns the barrier for an argument of a JDK method if the argument is a function that the JDK calls. */
     private static Barrier ofFunction(String owner, String argument) {
         if (CALLBACKS.contains(argument)) {
             return Barrier.CALLBACK;

@@ -62,7 +62,7 @@ public record TrackedClass(
         return Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC | (inherited ? Opcodes.ACC_PROTECTED : 0);
     }
 
-    /** A logged field; null if there is none of that name and type. */
+    /** Returns the logged field with a name and type, or null if there is none. */
     @Nullable
     FieldModel field(String field, String descriptor) {
         return find(logged, field, descriptor);

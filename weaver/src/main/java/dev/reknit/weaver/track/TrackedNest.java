@@ -43,7 +43,10 @@ public record TrackedNest(
         return new TrackedNest(members, saved, known, java, near);
     }
 
-    /** A member; null if the class is not in the nest, or its objects do not log their changes. */
+    /**
+     * Returns the description of a member; null if the class is not in the nest, or its objects do not log their
+     * changes.
+     */
     public @Nullable TrackedClass find(String internalName) {
         return members.get(internalName);
     }

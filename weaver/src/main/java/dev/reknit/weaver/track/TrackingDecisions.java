@@ -50,7 +50,7 @@ public final class TrackingDecisions {
 
     /** The set of classes that the decisions cover. */
     public interface Scope {
-        /** Whether a class is woven at all, by its internal name: it is not excluded. */
+        /** Returns whether a class, given by internal name, is eligible for weaving rather than excluded. */
         boolean covers(String name);
 
         /**
@@ -71,7 +71,7 @@ public final class TrackingDecisions {
             return false;
         }
 
-        /** Identifies the jar or folder of a class. That of a jar begins with {@code jar:}, if the agent reads it. */
+        /** Identifies the jar or folder of a class. Under the agent, the location of a jar begins with {@code jar:}. */
         default String location(String name) {
             return covers(name) ? "" : "elsewhere";
         }
@@ -86,9 +86,9 @@ public final class TrackingDecisions {
     }
 
     /**
-     * Why a class is not tracked.
+     * The reason why a class is not tracked.
      *
-     * @param why a sentence, of which the class is the subject
+     * @param why a sentence that has the class as its subject
      */
     public record Failure(Severity severity, String why) {}
 
@@ -102,13 +102,13 @@ public final class TrackingDecisions {
             return false;
         }
 
-        /** Whether a class is left to another engine. */
+        /** Returns whether a class is left for another weaver to weave. */
         boolean isLeft(byte[] classFile);
 
         /**
-         * Weaves a class to see whether that works.
+         * Weaves a class on trial, to test whether it can be woven.
          *
-         * @throws ClassFileException if it does not
+         * @throws ClassFileException if the class cannot be woven
          */
         void tryOut(ClassModel type, byte[] classFile, TrackedNest nest);
     }
@@ -124,7 +124,7 @@ public final class TrackingDecisions {
         this.neighbours = new OutsideFieldAccess(index, scope, decisions);
     }
 
-    /** Decides about all classes that an index finds. */
+    /** Creates decisions that cover all classes that an index finds. */
     public static TrackingDecisions ofAll(ClassIndex index) {
         return new TrackingDecisions(index, any -> true);
     }
@@ -201,7 +201,10 @@ public final class TrackingDecisions {
         return nest;
     }
 
-    /** The nest of a class without its neighbours. */
+    /**
+     * Returns the tracked nest of a class, without the other nests whose fields it accesses; null if the nest is not
+     * tracked.
+     */
     private @Nullable TrackedNest nest(ClassModel type, byte[] classFile, Plans plans, Set<String> underway) {
         TrackedNest known = decisions.nest(type.name());
         if (known != null || decisions.hasPassed(type.name())) {
@@ -217,7 +220,8 @@ public final class TrackingDecisions {
             decisions.fail(List.of(type.name()), Severity.ERROR, torn);
             return null;
         }
-        // The agent may decide on a nest before its class with the steps loads: for a nestmate, or for a subclass.
+        // The agent may decide on a nest, for a nestmate or a subclass, before the class that declares the steps is
+        // loaded.
         for (Member each : kin.members().values()) {
             saving.addRecorded(each.type(), types);
         }
@@ -321,8 +325,8 @@ public final class TrackingDecisions {
     }
 
     /**
-     * Returns whether a class, given by internal name, is such a helper. Call this only after the class was left
-     * unwoven, or its nest is known.
+     * Returns whether a class, given by internal name, is a helper of journaled methods. Call this only after the class
+     * was left unwoven, or its nest is known.
      */
     public boolean isHelper(String name) {
         return decisions.isHelper(name);

@@ -93,7 +93,7 @@ public final class TrackingRewriter extends ClassVisitor {
     }
 
     /**
-     * Creates the visitor in front of the one that moves guarded methods, and makes checkpointed methods call the
+     * Creates the visitor in front of the visitor that moves guarded methods, and makes checkpointed methods call the
      * bodies with barriers.
      */
     public static ClassVisitor before(
@@ -237,7 +237,7 @@ public final class TrackingRewriter extends ClassVisitor {
         return field;
     }
 
-    /** Class files of Java 5 have no frames. */
+    /** Drops stack map frames, because Java 5 class files have none. */
     private static final class Frameless extends ClassVisitor {
         Frameless(ClassVisitor next) {
             super(OpenedClassReader.ASM_API, next);
