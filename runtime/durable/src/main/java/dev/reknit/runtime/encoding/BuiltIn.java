@@ -24,9 +24,9 @@ final class BuiltIn<T> extends Serializer {
     }
 
     /**
-     * A value.
+     * Creates the serializer of a value.
      *
-     * @param fields separated by line ends, such as {@code "=text Ljava/lang/String;"}
+     * @param fields the field descriptions, one per line, such as {@code "=text Ljava/lang/String;"}
      */
     static <T> Serializer value(
             Class<?> type,

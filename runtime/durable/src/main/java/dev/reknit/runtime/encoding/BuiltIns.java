@@ -11,9 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the serializers of the JDK's classes. Together they link some 200 lambdas, so each of the common ones, in
- * {@link Values} and {@link MutableCollections}, is created on first use. The rarer ones form the families of this
- * enum, which are initialized when a search reaches them. No class or stored name has two serializers.
+ * Finds the serializers of the JDK's classes. Together the serializers link some 200 lambdas, so each common
+ * serializer, in {@link Values} and {@link MutableCollections}, is created on first use. The rarer ones form the
+ * families of this enum, which are initialized when a search reaches them. No class or stored name has two serializers.
  */
 enum BuiltIns {
     TIMES,

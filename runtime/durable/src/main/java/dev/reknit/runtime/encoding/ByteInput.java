@@ -74,8 +74,8 @@ class ByteInput {
     }
 
     /**
-     * A number of 1 to 9 bytes: seven bits in each of the first eight, the lowest first; the eighth bit says that more
-     * follow.
+     * Reads a number of 1 to 9 bytes. Each of the first eight bytes holds seven bits, least significant first; its high
+     * bit indicates that more bytes follow.
      */
     long number() {
         long value = one();

@@ -14,7 +14,7 @@ final class CallNumbers extends Numbers {
     private @Nullable Object[] objects = new @Nullable Object[FEW];
     private int count;
 
-    /** By identity hash: the numbers; empty while there are few. */
+    /** A hash table of the numbers, indexed by identity hash; empty while there are few objects. */
     private int[] slots = {};
 
     @Override
@@ -80,7 +80,7 @@ final class CallNumbers extends Numbers {
         return count;
     }
 
-    /** Forgets all. */
+    /** Removes all numbered objects. */
     void clear() {
         if (objects.length > FEW) {
             objects = new @Nullable Object[FEW];

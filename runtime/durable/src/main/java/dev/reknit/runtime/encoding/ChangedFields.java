@@ -10,7 +10,7 @@ final class ChangedFields {
     private final StoredClass type;
     private final FieldMapping route;
 
-    /** Where each stored field begins, and where the last one ends. */
+    /** The offsets at which the stored fields begin, followed by the offset at which the last field ends. */
     private final int[] places;
 
     private int next;
@@ -103,7 +103,7 @@ final class ChangedFields {
                 .name();
     }
 
-    /** Where the fields end. */
+    /** Returns the offset at which the stored fields end. */
     int end() {
         return places[places.length - 1];
     }

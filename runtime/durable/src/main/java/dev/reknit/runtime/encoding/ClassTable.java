@@ -14,17 +14,19 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class ClassTable {
-    /** Instead of a class number: more contents for an object that an earlier record began. */
+    /**
+     * A marker in place of a class number: the entry has further contents of an object that an earlier record began.
+     */
     static final int MORE = 0;
 
-    /** Instead of a class number: changes to an object that was written earlier. */
+    /** A marker in place of a class number: the entry has changes to an object that was written earlier. */
     static final int CHANGES = 1;
 
     static final int FIRST = 2;
 
     private final List<Descriptor> described = new ArrayList<>();
 
-    /** The size of that list, which each call reads without the lock. */
+    /** The size of {@code described}, which each call reads without the lock. */
     private volatile int size;
 
     private final Map<Descriptor, Integer> known = new HashMap<>();
@@ -93,7 +95,7 @@ public final class ClassTable {
         return described.get(number - FIRST);
     }
 
-    /** How many classes there are. */
+    /** Returns the number of classes in the table. */
     public int size() {
         return size;
     }

@@ -59,12 +59,15 @@ final class ConstantSerializer extends Serializer {
         return FORMS.get(type);
     }
 
-    /** Whether a description is of this serializer. */
+    /** Returns whether a descriptor was written by this kind of serializer. */
     static boolean isOf(Descriptor descriptor) {
         return descriptor.fields().get(0).name().equals(NAME.name());
     }
 
-    /** The serializer of an object that is a constant of its class or a superclass; null if it is none. */
+    /**
+     * Returns the serializer of an object that is a constant of its class or a superclass; null if the object is not
+     * such a constant.
+     */
     static @Nullable Serializer ofConstant(Object object) {
         for (Class<?> each = object.getClass(); hasFields(each); each = each.getSuperclass()) {
             if (of(each).names.containsKey(object)) {

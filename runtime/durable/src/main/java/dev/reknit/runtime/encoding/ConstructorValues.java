@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class ConstructorValues {
-    /** Followed by the name of a field: the static method that evaluates its initializer. */
+    /**
+     * The name prefix of the static method that evaluates a field's initializer. The name of the field follows the
+     * prefix.
+     */
     private static final String INITIAL = "reknit$initial$";
 
     static final String NAME = "dev.reknit.runtime.encoding.ConstructorValues";
@@ -58,10 +61,10 @@ public final class ConstructorValues {
         }
     };
 
-    /** Spares programs without such values the cache. */
+    /** Whether any value has been named, so that programs without such values can skip the cache. */
     private static volatile boolean any;
 
-    /** The origin of a value: the index counts the values that the field leads to. */
+    /** The origin of a value. The index is the value's position among the values that are reachable from the field. */
     record Name(String owner, String field, int index) {}
 
     private record Origin(Name name, boolean hasInitializer) {}
@@ -98,7 +101,10 @@ public final class ConstructorValues {
         }
     }
 
-    /** Finds them through fields and wrappers, but not among the elements of the JDK's collections. */
+    /**
+     * Finds the comparators and clocks in a value. Searches fields and wrappers, but not the elements of the JDK's
+     * collections.
+     */
     private static List<Object> within(@Nullable Object value) {
         List<Object> found = new ArrayList<>(1);
         StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
@@ -121,7 +127,7 @@ public final class ConstructorValues {
                 }
             }
         } catch (RuntimeException unsaveable) {
-            // The first save reports it, with its path.
+            // The first save reports the failure, with the path to the value.
         } finally {
             UndoLog.resume(paused);
         }
@@ -140,7 +146,10 @@ public final class ConstructorValues {
         return any && Origins.BY_VALUE.containsKey(value);
     }
 
-    /** Writes an otherwise unsaveable value by its name; returns false if it has none that recovery can resolve. */
+    /**
+     * Writes an otherwise unsaveable value by its name. Returns false if the value has no name that recovery can
+     * resolve.
+     */
     static boolean put(Object value, StateWriter to) {
         if (to.takesUnsaveable(value)) {
             return true;
@@ -168,7 +177,7 @@ public final class ConstructorValues {
         return any ? Origins.BY_VALUE.getOrDefault(value, List.of()) : List.of();
     }
 
-    /** Returns the named values in the fields of a durable object, before recovery overwrites these. */
+    /** Returns the named values in the fields of a durable object, before recovery overwrites those fields. */
     static Map<Name, Object> of(Object root) {
         Map<Name, Object> values = new HashMap<>();
         for (Class<?> level : FieldsSerializer.levels(root.getClass())) {
@@ -191,7 +200,10 @@ public final class ConstructorValues {
         }
     }
 
-    /** Gives a final field that the stored object lacks the value of its initializer, if that needs no argument. */
+    /**
+     * Initializes a final field that the stored object lacks with the value of the field's initializer, if the
+     * initializer needs no argument.
+     */
     static void initialize(Field field, Object holder) {
         if (INITIALIZERS.get(field.getDeclaringClass()).containsKey(field.getName())) {
             Instances.set(field, holder, evaluate(field.getDeclaringClass(), field.getName()));

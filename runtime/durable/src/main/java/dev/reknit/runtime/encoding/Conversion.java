@@ -15,7 +15,7 @@ final class Conversion {
             "Ljava/lang/Float;", 'F',
             "Ljava/lang/Double;", 'D');
 
-    /** For each primitive type, those that hold all its values. */
+    /** Maps each primitive type to the types that can hold all of its values. */
     private static final Map<Character, String> WIDER =
             Map.of('Z', "Z", 'B', "BSIJFD", 'S', "SIJFD", 'C', "CIJFD", 'I', "IJD", 'J', "J", 'F', "FD", 'D', "D");
 
@@ -68,7 +68,7 @@ final class Conversion {
                 || type.equals("Ljava/io/Serializable;");
     }
 
-    /** Converts a value to that of a primitive type, boxed, or of a box. */
+    /** Converts a value to the given primitive type or its box type. The result is always boxed. */
     static @Nullable Object to(char letter, @Nullable Object value, Shape.Field field) {
         if (value == null || letter == 'L' || letter == '[') {
             return value;

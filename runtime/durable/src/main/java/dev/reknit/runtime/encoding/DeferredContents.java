@@ -16,9 +16,9 @@ import java.util.function.IntPredicate;
 
 /**
  * Defers filling the collections that call {@code hashCode} or a comparator on their keys: maps and sets whose keys are
- * objects, and changes to them. They are filled after everything else is loaded, starting with those that another
- * collection's keys refer to. If they refer to each other, some key is hashed before it is complete. So at the end, the
- * collections that cannot find their keys are refilled.
+ * objects, and changes to them. These collections are filled after everything else is loaded, starting with those that
+ * another collection's keys refer to. If the collections refer to each other, some key is hashed before it is complete.
+ * So at the end, the collections that cannot find their keys are refilled.
  */
 final class DeferredContents {
     private static final int MAX_PASSES = 10;
@@ -67,7 +67,7 @@ final class DeferredContents {
         return now;
     }
 
-    /** Sets that flag, and returns its previous value. */
+    /** Sets whether a deferred collection is being filled, and returns the previous setting. */
     boolean now(boolean is) {
         boolean before = now;
         now = is;
@@ -81,7 +81,7 @@ final class DeferredContents {
         }
     }
 
-    /** Fills the deferred collections, except those that match, which are left for {@link #fillAll}. */
+    /** Fills the deferred collections, except those that match {@code later}, which are left for {@link #fillAll}. */
     void fillAllBut(IntPredicate later) {
         while (!order.isEmpty()) {
             Waiting next = order.removeFirst();
@@ -109,8 +109,8 @@ final class DeferredContents {
     private record Begun(Waiting waiting, List<Integer> open) {}
 
     /**
-     * Fills a collection after all that its keys refer to. Iterative, since sets of neighbours can chain through a
-     * whole graph.
+     * Fills a collection after all deferred collections that its keys refer to. Avoids recursion, since sets of
+     * neighbours can chain through a whole graph.
      */
     private void fill(Begun first, IntPredicate later) {
         Deque<Begun> begun = new ArrayDeque<>(List.of(first));

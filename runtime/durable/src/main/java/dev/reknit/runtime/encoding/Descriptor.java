@@ -34,7 +34,10 @@ record Descriptor(
         return levels.get(levels.size() - 1).name();
     }
 
-    /** Each load of an object compares its descriptors, so this skips {@link #fields}, which follow from the levels. */
+    /**
+     * Compares descriptors without their {@link #fields}, which follow from the levels. This saves time, since each
+     * load of an object compares its descriptors.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other
@@ -65,7 +68,9 @@ record Descriptor(
         return List.copyOf(fields);
     }
 
-    /** The place of a field of one of the levels, by identity, in {@link #fields}. */
+    /**
+     * Returns the index in {@link #fields} of a field of one of the levels, compared by identity; -1 if it is absent.
+     */
     int indexOf(Shape.Field field) {
         for (int i = 0; i < fields.size(); i++) {
             if (fields.get(i) == field) {

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.encoding;
 
 /**
- * The entries that change an object, as {@code docs/format.md} describes them. They stand among the objects as {@link
- * ClassTable#CHANGES}, and do not depend on the record that carries them.
+ * The entries that change an object, as {@code docs/format.md} describes them. They appear among the objects, with
+ * {@link ClassTable#CHANGES} in place of a class number, and do not depend on the record that carries them.
  */
 final class EditEntries {
     /** The first byte of an entry with edits. Changes by key begin with 0 or 1. */
@@ -32,7 +32,10 @@ final class EditEntries {
         to.putShort((short) revision);
     }
 
-    /** Begins a splice. Returns where the length of its elements belongs, which the caller writes next. */
+    /**
+     * Begins a splice. Returns the offset reserved for the length of the splice's elements. The caller writes the
+     * elements next.
+     */
     static int beginSplice(int index, int removed, StateWriter to) {
         to.putCount(index);
         to.putCount(removed);

@@ -9,9 +9,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the changes of a collection or array to its {@link EditHistory}. They come from a {@link SpliceRecorder} or the
- * indexes in the undo log, at the cost of the change; or else from an {@link ElementDiff}, at the cost of the whole.
- * Encodes between two objects of a record, and leaves nothing there.
+ * Adds the changes of a collection or array to its {@link EditHistory}. The changes come from a {@link SpliceRecorder}
+ * or the indexes in the undo log, at a cost proportional to the change; or else from an {@link ElementDiff}, at a cost
+ * proportional to the whole collection. Uses the output buffer as scratch space between two objects of a record, and
+ * leaves no bytes in it.
  */
 final class EditFinder implements Consumer<@Nullable Object>, LongConsumer {
     private final StateWriter to;
@@ -43,7 +44,7 @@ final class EditFinder implements Consumer<@Nullable Object>, LongConsumer {
             }
             complete = recorder.isComplete(collection, lock);
         } catch (RuntimeException changedMeanwhile) {
-            complete = false; // If no other thread is the cause, the comparison throws the same.
+            complete = false; // Unless another thread caused the exception, the comparison will throw it again.
         }
         if (complete) {
             recorder.clear();
@@ -90,7 +91,10 @@ final class EditFinder implements Consumer<@Nullable Object>, LongConsumer {
         add(history, from);
     }
 
-    /** Adds the difference between the newest revision and another, and keeps that as the copy. */
+    /**
+     * Adds the difference between the newest revision and the current contents, and keeps the current contents as the
+     * history's copy.
+     */
     void addDifference(PieceTable previous, PieceTable current, EditHistory history) {
         history.measured(current.length());
         if (Arrays.equals(previous.body(), current.body())) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@link History} of each large object of one graph. Refers to no live object. Guarded by the graph's lock. */
 final class EditHistories {
-    /** An object gets a history from this length on before it has ever changed. Most never do. */
+    /** The length from which an object gets a history even though it has never changed. Most objects never change. */
     static final int MIN_UNCHANGED_BYTES = 512;
 
     final Scan scan;
@@ -170,7 +170,10 @@ final class EditHistories {
         return history;
     }
 
-    /** The first change is found by comparing, since the recovered order may not be the stored one. */
+    /**
+     * Creates the history of a recovered collection. Its first change is found by comparison, since the recovered order
+     * may differ from the stored order.
+     */
     private History resumeElements(Object collection, long number, Serializer serializer, byte[] body) {
         EditHistory history = new EditHistory(number, PieceTable.firstRevision(body));
         history.measured(body.length);

@@ -8,11 +8,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The history of a collection or array: its recent edits, and an encoded copy to compare it with.
  *
- * <p>The copy is only brought up to date for a comparison. It is dropped with the edits that it lacks, when those are
- * longer than the collection; writing the collection whole after that at most doubles the bytes.
+ * <p>The copy is only brought up to date for a comparison. When the edits that the copy lacks are longer than the
+ * collection, both the copy and those edits are dropped; writing the whole collection after that at most doubles the
+ * bytes written.
  */
 final class EditHistory extends History {
-    /** A comparison holds several copies of a body, each in one array. */
+    /**
+     * The maximum length of a body that is compared. A comparison holds several copies of the body, each in one array.
+     */
     static final int MAX_BYTES = (int) Math.min(1 << 28, Runtime.getRuntime().maxMemory() / 16);
 
     private static final byte[] NO_BYTES = {};
@@ -34,7 +37,7 @@ final class EditHistory extends History {
     private @Nullable SoftReference<PieceTable> copy;
     private long copyRevision;
 
-    /** The bytes of the body when it was last encoded whole, and the recorder's size then. */
+    /** The length of the body when it was last encoded whole, and the recorder's size at that time. */
     private long length;
 
     private int size;
@@ -44,7 +47,7 @@ final class EditHistory extends History {
         this.firstRevision = firstRevision;
     }
 
-    /** Returns the newest revision as entries name it. */
+    /** Returns the number by which entries refer to the newest revision. */
     int revision() {
         return firstRevision + (int) count;
     }
@@ -129,12 +132,15 @@ final class EditHistory extends History {
         }
     }
 
-    /** Returns where the edit begins that applies to a retained revision. */
+    /** Returns the offset of the edit that applies to a retained revision. */
     private int start(long revision) {
         return revision == count ? end : starts[retained - (int) (count - revision)];
     }
 
-    /** Writes the edits that a reader may lack; returns false if some are gone, or they exceed half the body. */
+    /**
+     * Writes the edits that a reader may lack. Returns false if some of them were dropped, or if they exceed half the
+     * length of the body.
+     */
     boolean writeMissing(boolean forFile, RecordOutput output) {
         long base = base(forFile);
         if (base < count - retained || end - start(base) > estimatedLength() / 2) {

@@ -82,7 +82,7 @@ final class EditWriter {
         }
     }
 
-    /** Keeps later encodings from repeating the edits of this one. */
+    /** Discards the edits of this encoding, so that later encodings do not repeat them. */
     void discard() {
         written.forEach(each -> histories.forget(each.number));
     }
@@ -113,8 +113,8 @@ final class EditWriter {
     }
 
     /**
-     * Writes some elements of a saved array. Returns false if it has to be {@linkplain #write compared}, as for each
-     * file: that finds the writes which no barrier has seen.
+     * Writes some elements of a saved array. Returns false if the array must be {@linkplain #write compared} instead.
+     * That is always so for a checkpoint file, since the comparison finds the writes that no barrier has seen.
      */
     boolean writeElements(Object array, long number, Collection<?> indexes) {
         if (forFile || !(histories.get(number) instanceof EditHistory history)) {
@@ -129,7 +129,7 @@ final class EditWriter {
         written.add(history);
         finder.addElements(array, to.formOf(array.getClass()).descriptor().contents(), sorted, history);
         try {
-            PieceTable unused = history.updateCopy(); // The next checkpoint needs it.
+            PieceTable unused = history.updateCopy(); // The next checkpoint needs the updated copy.
         } catch (StateReadException tooDeeplyNested) {
             histories.forget(number);
             return false;
@@ -207,7 +207,10 @@ final class EditWriter {
         return nameRevision(history, contents.length());
     }
 
-    /** Adds the changes by comparing, and returns the new body; null if there is nothing to compare it with. */
+    /**
+     * Adds the changes that a comparison finds, and returns the new body; null if there is no earlier revision to
+     * compare with.
+     */
     private @Nullable PieceTable compare(Object collection, Serializer serializer, EditHistory history) {
         int from = to.length();
         try {
@@ -215,7 +218,8 @@ final class EditWriter {
             if (before == null) {
                 return null;
             }
-            // Before the elements are read: another thread that changes them meanwhile invalidates it.
+            // Attach the recorder before reading the elements, so that a concurrent change by another thread
+            // invalidates the recorder.
             history.recorder = SpliceRecorder.attach(collection, 0, lock);
             byte[] body = output.aside(() -> serializer.write(collection, to));
             if (body.length > EditHistory.MAX_BYTES) {
@@ -226,7 +230,8 @@ final class EditWriter {
             finder.addDifference(before, contents, history);
             return contents;
         } catch (StateReadException | Refusal unfit) {
-            // Too deeply nested to index, or too long for one array. Writing it whole throws any other refusal again.
+            // The collection is too deeply nested to index, or too long for one array. If the cause is anything else,
+            // writing the collection whole throws the exception again.
             to.cutTo(from);
             return null;
         }

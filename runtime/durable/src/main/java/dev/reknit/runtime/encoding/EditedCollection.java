@@ -9,10 +9,13 @@ final class EditedCollection {
     private final long number;
     private @Nullable Integer revision;
 
-    /** Null while the graph has the current body. */
+    /** The edited body; null while the graph has the current body. */
     private @Nullable PieceTable contents;
 
-    /** Thrown only when the collection is read: it may be unreachable, or be written whole later. */
+    /**
+     * The damage found so far. It is thrown only when the collection is read, since the collection may be unreachable,
+     * or be written whole later.
+     */
     private @Nullable StateReadException damage;
 
     EditedCollection(long number) {
@@ -57,8 +60,9 @@ final class EditedCollection {
     }
 
     /**
-     * A writer that has restarted numbers its edits from the checksum of the body. If earlier edits have led back to the
-     * same body, it uses their numbers again, so the checksum takes precedence over the counted revision.
+     * Returns the revision of the current body. A writer that has restarted numbers its edits from the checksum of the
+     * body. If earlier edits have led back to the same body, the writer reuses their numbers, so the checksum takes
+     * precedence over the counted revision.
      */
     private int currentRevision(int first, ByteInput edits, PieceTable body) {
         if (revision != null && revision == first) {
@@ -83,7 +87,7 @@ final class EditedCollection {
     }
 
     /**
-     * Returns the edited body, which the graph holds from now on; null if it does already.
+     * Returns the edited body, which the graph holds from now on; null if the graph already holds it.
      *
      * @throws StateReadException if an edit is missing or does not fit
      */

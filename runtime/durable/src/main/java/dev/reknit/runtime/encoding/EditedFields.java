@@ -19,9 +19,9 @@ final class EditedFields {
     }
 
     /**
-     * Returns a body with these fields in place of its own.
+     * Returns a copy of a body in which the changed fields replace the original ones.
      *
-     * @throws StateReadException if its class has no such fields
+     * @throws StateReadException if the body's class has no such fields
      */
     byte[] applyTo(ByteInput body, Descriptor type, Scan scan) {
         if (type.kind() != Kind.OBJECT

@@ -105,7 +105,7 @@ public final class EffectFingerprints {
     /**
      * Returns the fingerprint of all changes in an undo log.
      *
-     * @param salt is the same in all processes, and differs from that of earlier calls
+     * @param salt a value that is the same in all processes, and differs from the salt of earlier calls
      * @param model the fingerprint of another process with which the result will be compared, or null
      */
     public byte[] take(UndoLog log, long salt, byte @Nullable [] model) {
@@ -130,8 +130,8 @@ public final class EffectFingerprints {
     }
 
     /**
-     * {@code whole} has the labels of the large objects to be hashed whole, and gets those for which nothing else
-     * works.
+     * Hashes the changes. {@code whole} contains the labels of the large objects to hash in full; this method adds the
+     * labels of objects that cannot be hashed in any other way.
      */
     private long hash(Changes changes, long salt, Set<Long> whole) {
         Map<Object, List<Part>> written = new IdentityHashMap<>(4);
@@ -221,7 +221,7 @@ public final class EffectFingerprints {
         return labels.save(whole.written(), covered.isEmpty());
     }
 
-    /** Takes the result of {@link #saveLabels} for the objects of a state that was just loaded. */
+    /** Applies the result of {@link #saveLabels} to the objects of a state that was just loaded. */
     public void loadLabels(byte[] saved, GraphDecoding decoding) {
         labels.load(saved, decoding);
     }

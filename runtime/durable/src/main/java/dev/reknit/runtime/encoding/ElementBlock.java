@@ -10,7 +10,10 @@ final class ElementBlock {
     /** The bytes of a primitive element; 0 for references. */
     final int width;
 
-    /** Where each element begins, and the last one ends; for primitives only where the first begins. */
+    /**
+     * The offsets at which the elements begin, followed by the offset at which the last one ends. For primitives, only
+     * the offset of the first element.
+     */
     private final int[] offsets;
 
     /**
@@ -59,7 +62,10 @@ final class ElementBlock {
         return found >= 0 ? found : -found - 2;
     }
 
-    /** Returns the first index whose element begins at least so many bytes after another; at most {@link #count}. */
+    /**
+     * Returns the index of the first element that begins at least {@code distance} bytes after the element at
+     * {@code index}; at most {@link #count}.
+     */
     int indexAfter(int index, int distance) {
         return distance >= offset(count) - offset(index) ? count : indexAt(offset(index) + distance - 1) + 1;
     }

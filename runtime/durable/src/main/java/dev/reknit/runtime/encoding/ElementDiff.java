@@ -3,12 +3,12 @@ package dev.reknit.runtime.encoding;
 import java.util.Arrays;
 
 /**
- * Finds splices that turn one sequence of encoded elements into another, in about linear time. They are always
- * correct, but not always the fewest.
+ * Finds splices that turn one sequence of encoded elements into another, in about linear time. The splices are always
+ * correct, but not always the fewest possible.
  *
- * <p>It skips what is equal, and after a difference looks for the nearest <i>anchor</i> that both sides have, in
- * windows of growing size. An anchor is a run of elements that is long enough not to match by accident among nulls or
- * small numbers. Unlike a shortest edit script, this does not take quadratic time for a shuffled list.
+ * <p>The algorithm skips equal elements, and after a difference looks for the nearest <i>anchor</i> that both sequences
+ * contain, in windows of growing size. An anchor is a run of elements that is long enough not to match by accident
+ * among nulls or small numbers. Unlike a shortest edit script, this does not take quadratic time for a shuffled list.
  */
 final class ElementDiff {
     private static final int ANCHOR_BYTES = 16;
@@ -54,7 +54,10 @@ final class ElementDiff {
         }
     }
 
-    /** Returns whether there is another difference. Elements delimit themselves, so equal bytes are equal elements. */
+    /**
+     * Skips equal elements, and returns whether another difference follows. Elements are self-delimiting, so equal
+     * bytes mean equal elements.
+     */
     private boolean skipEqual() {
         int equalBytes = mismatch(old, before.count, now, after.count);
         if (equalBytes < 0) {
@@ -88,7 +91,10 @@ final class ElementDiff {
         return false;
     }
 
-    /** Of anchors with the same slot the first is kept; a neighbour is found in place of the others. */
+    /**
+     * Searches a window for an anchor that both sequences contain. If anchors collide in a hash slot, only the first is
+     * kept; a neighbouring anchor is then found instead of the others.
+     */
     private boolean findShifted(int window) {
         int[] slots = new int[2 * window];
         int shift = Integer.numberOfLeadingZeros(slots.length - 1);

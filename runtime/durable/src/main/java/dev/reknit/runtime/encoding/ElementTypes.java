@@ -41,7 +41,7 @@ final class ElementTypes {
                 : widened(declared.raw(), value);
     }
 
-    /** Whether there was anything to convert. */
+    /** Returns whether any element was converted. */
     boolean hasConverted() {
         return converted;
     }

@@ -58,7 +58,7 @@ final class EntriesSerializer extends Serializer {
         ((Map<?, ?>) there).clear();
     }
 
-    @SuppressWarnings("unchecked") // The keys and values are what the map held.
+    @SuppressWarnings("unchecked") // The keys and values are those that the map held when it was saved.
     private static Map<@Nullable Object, @Nullable Object> cast(Object map) {
         return (Map<@Nullable Object, @Nullable Object>) map;
     }

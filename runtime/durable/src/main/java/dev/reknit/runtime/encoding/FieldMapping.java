@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 record FieldMapping(int[] sources, List<Shape.Field> stored, List<Shape.Field> today, int[] unknown, int finals) {
 
-    /** Null if nothing has changed. */
+    /** Returns the mapping from a stored descriptor to the current shapes; null if nothing has changed. */
     static @Nullable FieldMapping between(Descriptor then, String owner, List<Shape> shapes) {
         Descriptor now = Descriptor.of(
                 then.kind(), shapes.stream().map(SaveableSerializer::bare).toList());

@@ -34,7 +34,7 @@ final class FieldValues extends StateWriter {
         Arrays.fill(objects, 0, count, null);
     }
 
-    /** Returns null for a primitive field. */
+    /** Returns the value of a reference field; null for a primitive field. */
     @Nullable
     Object reference(int field) {
         return objects[field];

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * the modifier proves nothing, so the field is saved.
  */
 final class FieldsSerializer extends Serializer {
-    /** In the order of the descriptor. */
+    /** The saved fields, in the order of the descriptor. */
     private final List<Field> fields;
 
     private final int finals;

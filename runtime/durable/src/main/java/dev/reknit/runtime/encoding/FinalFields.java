@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * constructed object, it already exists and cannot be replaced.
  */
 final class FinalFields {
-    /** The saved final fields of a class and its superclasses; null for a name that several of them have. */
+    /**
+     * The saved final fields of a class and its superclasses, by name. A name that several of these classes declare
+     * maps to null.
+     */
     private static final ClassValue<Map<String, @Nullable Field>> BY_NAME = new ClassValue<>() {
         @Override
         protected Map<String, @Nullable Field> computeValue(Class<?> type) {
@@ -149,7 +152,8 @@ final class FinalFields {
     }
 
     /**
-     * Also compares the string forms, since numbers may have been widened, and not all values define {@code equals}.
+     * Returns whether a field differs from its saved value. Also compares the string forms, since numbers may have been
+     * widened, and not all values define {@code equals}.
      */
     private static boolean differs(Field field, Object there, StateReader in, char letter) {
         try {
@@ -159,12 +163,12 @@ final class FinalFields {
                     && (!Serializers.isInline(now)
                             || now instanceof InstantSource
                             || SaveableSerializer.isInjected(now))) {
-                return false; // Such as another durable object, which reading would construct.
+                return false; // For example another durable object, which would be constructed if the value were read.
             }
             Object then = in.boxed(letter);
             return !Objects.equals(now, then) && !String.valueOf(now).equals(String.valueOf(then));
         } catch (IllegalAccessException | RuntimeException unreadable) {
-            return false; // Nobody needs the value, so this must not end the recovery.
+            return false; // The value is not needed, so this failure must not end the recovery.
         }
     }
 }

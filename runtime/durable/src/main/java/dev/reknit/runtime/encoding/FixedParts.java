@@ -69,7 +69,10 @@ final class FixedParts {
         }
     }
 
-    /** Pairs by position, which is safe only while the keys and other values between the objects are the same. */
+    /**
+     * Fills the parts of a serialized form, pairing them by position. That is correct only if the keys and other values
+     * between the parts are unchanged.
+     */
     private void refillForm(StoredClass type, ByteInput in, Object there) {
         List<Long> saved = new ArrayList<>();
         stored.scan().made(type, new ByteInput(in.bytes, in.at, in.end), saved::add);
@@ -91,7 +94,8 @@ final class FixedParts {
     }
 
     /**
-     * A set has no order. Its elements are known by their classes and the values of their final fields, such as a name.
+     * Returns the elements of a set that match a saved object. A set has no order, so elements are matched by their
+     * classes and the values of their final fields, such as a name.
      */
     private List<Object> alike(long saved, List<Object> elements) {
         if (elements.size() > MAX_OF_SET) {
@@ -192,7 +196,7 @@ final class FixedParts {
         return held;
     }
 
-    /** Whether a saved object, or one that it leads to, can be changed. */
+    /** Returns whether a saved object, or any object reachable from it, is mutable. */
     boolean leadsToChange(long number) {
         Deque<Integer> ahead = new ArrayDeque<>(List.of(stored.slot(number)));
         List<Integer> met = new ArrayList<>();

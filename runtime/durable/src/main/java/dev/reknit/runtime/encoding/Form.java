@@ -5,16 +5,16 @@ import org.jspecify.annotations.Nullable;
 
 /** How a library object is created from its serialized form. The ordinal plus one is the version in its descriptor. */
 enum Form {
-    /** It is allocated first, and reads its contents when they are complete. */
+    /** The object is allocated first, and reads its contents once they are complete. */
     IN_PLACE,
     /** Reading the form yields the object, by {@code readResolve}. */
     RESOLVED,
-    /** As {@link #RESOLVED}, and it never changes. A final field keeps the constructor's object. */
+    /** As {@link #RESOLVED}, for an object that never changes. A final field keeps the constructor's object. */
     IMMUTABLE;
 
     private static final Form[] ALL = values();
 
-    /** Returns null for a descriptor of anything else. */
+    /** Returns the form of a descriptor; null if the descriptor does not describe a serialized form. */
     static @Nullable Form of(Descriptor type) {
         return type.kind() == Kind.BUILT_IN && type.version() > 0 && type.version() <= ALL.length
                 ? ALL[type.version() - 1]

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Records what one class of a library object writes. It writes no object itself, so each keeps its identity. */
+/**
+ * Records what one class of a library object writes. This stream does not serialize the written objects itself, so each
+ * keeps its identity.
+ */
 final class FormOutput extends ObjectOutputStream {
     final String name;
     final Map<String, @Nullable Object> fields = new LinkedHashMap<>();

@@ -27,7 +27,7 @@ final class FormReader {
     private final Iterator<@Nullable Object> references;
     private final List<@Nullable Object> embedded = new ArrayList<>();
 
-    /** Takes the bytes and the references of a form. */
+    /** Creates a reader over the bytes and the references of a form. */
     FormReader(Class<?> host, StateTypes types, String bytes, Iterator<@Nullable Object> references) {
         this.host = host;
         this.types = types;
@@ -36,9 +36,9 @@ final class FormReader {
     }
 
     /**
-     * Returns the object.
+     * Reads and returns the object.
      *
-     * @param target is reset and reads the form, if that is not a proxy; null to create an object
+     * @param target the object to reset and read the form into, unless the form is a proxy; null to create a new object
      */
     @Nullable
     Object read(@Nullable Object target) throws IOException, ClassNotFoundException {
@@ -139,7 +139,10 @@ final class FormReader {
         return values;
     }
 
-    /** Each element takes at least one byte, which bounds what damaged bytes can allocate. */
+    /**
+     * Reads and validates a length. Each element takes at least one byte, which bounds the memory that damaged data can
+     * allocate.
+     */
     private int length() throws IOException {
         int length = in.readInt();
         if (length < 0 || length > in.available()) {

@@ -223,7 +223,10 @@ final class FormWriter {
         }
     }
 
-    /** The class of the library object itself has the empty name, since its descriptor names it. */
+    /**
+     * Writes the name of a class. The class of the library object itself is written as the empty name, since the
+     * descriptor already names it.
+     */
     private void name(Class<?> type) throws IOException {
         if (types != null && !types.isAllowedInForm(type, host)) {
             throw new InvalidClassException(type.getName(), "is not among the allowed classes");

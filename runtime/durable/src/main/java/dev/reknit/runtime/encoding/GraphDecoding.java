@@ -373,7 +373,10 @@ public final class GraphDecoding {
         return reader;
     }
 
-    /** A library object is read the way it was stored, whichever way its class is saved today. */
+    /**
+     * Returns the serializer to read an object with. A library object is read the way it was stored, regardless of how
+     * its class is currently saved.
+     */
     private Serializer formNow(int slot, Object made) {
         if (made instanceof UnknownObject unknown) {
             return unknown.serializer;
@@ -545,7 +548,7 @@ public final class GraphDecoding {
         if (slot < 0 || eager.parts(slot).isEmpty()) {
             return false;
         }
-        converted = true; // No checkpoint has the copies.
+        converted = true; // The copies are not in any checkpoint.
         if (eager.has(slot)) {
             return false;
         }
@@ -684,8 +687,9 @@ public final class GraphDecoding {
     }
 
     /**
-     * Returns whether the object in a final field receives its saved data. A container's bean does only if the root
-     * holds it; it then remains state, because the next checkpoint would otherwise discard that data.
+     * Returns whether the object in a final field receives its saved data. A container's bean receives its data only if
+     * the root holds the bean; the bean then remains part of the state, because the next checkpoint would otherwise
+     * discard that data.
      */
     boolean claim(int holder, @Nullable Object there) {
         if (there instanceof Saveable && SaveableSerializer.isInjected(there) && slots.objects[holder] == root) {
@@ -787,7 +791,7 @@ public final class GraphDecoding {
             Collections.copy(list, saved);
         } else {
             differing.add("a list of Arrays.asList");
-            converted = true; // No checkpoint has the current elements.
+            converted = true; // The current elements are not in any checkpoint.
         }
     }
 }

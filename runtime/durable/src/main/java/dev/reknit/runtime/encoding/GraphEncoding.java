@@ -30,10 +30,10 @@ public final class GraphEncoding {
     private final StateWriter to;
     private final List<WrittenKeys> keys = new ArrayList<>();
 
-    /** Which of the {@link #written} objects were saved before. */
+    /** Marks those of the {@link #written} objects that were saved before. */
     private final BitSet rewritten = new BitSet();
 
-    /** Null if collections are written whole or by key only. */
+    /** The writer of edits; null if collections are written only whole or by key. */
     private @Nullable EditWriter edits;
 
     private @Nullable SecondLook look;
@@ -41,7 +41,7 @@ public final class GraphEncoding {
     /** The object whose encoding has failed. */
     private @Nullable Object refused;
 
-    /** Instances from earlier uses, reused in the order of {@link #keys}. */
+    /** Spare instances from earlier uses of this encoding, reused in the order of {@link #keys}. */
     private final List<WrittenKeys> spareKeys = new ArrayList<>(0);
 
     /** Begins an incremental encoding of the changes since the previous one. */

@@ -45,7 +45,10 @@ final class HashedClass {
         return object.getClass() == type;
     }
 
-    /** Returns no fields for a record with a codec, since a codec need not restore every component. */
+    /**
+     * Returns the saved fields of a record. Returns no fields for a record with a codec, since a codec need not restore
+     * every component.
+     */
     private static Field[] components(Class<?> type) {
         try {
             if (Codecs.of(type) != null) {

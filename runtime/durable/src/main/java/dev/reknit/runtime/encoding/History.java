@@ -5,8 +5,8 @@ package dev.reknit.runtime.encoding;
  *
  * <p>Each encoding that finds a change adds a revision, <em>whether or not it is committed</em>; a rollback is just a
  * later change. So the history never branches, and every state that a reader can have is one of its revisions. An
- * encoding carries all changes since the revision that its readers are known to have. To discard a history is always
- * safe: the object is written whole.
+ * encoding carries all changes since the revision that its readers are known to have. Discarding a history is always
+ * correct, because the object is then written whole.
  */
 abstract sealed class History permits EditHistory, FieldHistory {
     static final long NONE = -1;
@@ -14,7 +14,7 @@ abstract sealed class History permits EditHistory, FieldHistory {
     /** The number of the object. */
     final long number;
 
-    /** The number of the encoding that last wrote all its changes. */
+    /** The number of the encoding that last wrote all changes of the object. */
     long encoding;
 
     /** The newest revision, counted from 0. */
@@ -25,7 +25,7 @@ abstract sealed class History permits EditHistory, FieldHistory {
 
     private long toFile = NONE;
 
-    /** The revision that the readers of the next encoding for the log have. */
+    /** The revision that readers already have when they read the next encoding for the log. */
     private long inLog = NONE;
 
     private long inFile = NONE;

@@ -127,7 +127,10 @@ final class HolderSerializers {
 
     private HolderSerializers() {}
 
-    /** Only a collector can create this map class. It requests the container for {@code true} first. */
+    /**
+     * Creates the map of a partitioning. Only a collector can create this map class; the collector requests the
+     * container for {@code true} first.
+     */
     private static Map<Boolean, @Nullable Object> partition(@Nullable Object forFalse, @Nullable Object forTrue) {
         Iterator<@Nullable Object> values = Arrays.asList(forTrue, forFalse).iterator();
         return Stream.empty()

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class IdentityTable {
     private static final int MIN_BITS = 4;
 
-    // Most states have no untracked part, so the first entry allocates the arrays.
+    // Shared initial arrays. Most states have no untracked part, so real arrays are allocated only for the first entry.
     private static final long[] NO_INDEX = new long[2];
     private static final long[] NO_LONGS = {};
     private static final @Nullable Object[] NO_OBJECTS = {};

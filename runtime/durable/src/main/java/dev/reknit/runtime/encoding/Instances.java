@@ -37,7 +37,7 @@ final class Instances {
      */
     static Constructor<?> allocator(Class<?> type, Constructor<?> inherited) {
         try {
-            // By reflection, because the compiler's warning about this class cannot be suppressed.
+            // Use reflection, because the compiler's warning about this class cannot be suppressed.
             Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
             return (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
                     .invoke(factory.getMethod("getReflectionFactory").invoke(null), type, inherited);
@@ -91,7 +91,7 @@ final class Instances {
         }
     }
 
-    /** Sets an accessible field, also a final one. */
+    /** Sets an accessible field, even if it is final. */
     static void set(Field field, Object holder, @Nullable Object value) {
         try {
             field.set(holder, value);

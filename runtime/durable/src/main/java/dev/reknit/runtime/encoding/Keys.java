@@ -89,7 +89,7 @@ public final class Keys {
         }
     }
 
-    /** Returns whether a collection has keys, and an order that does not depend on its history; or is an array. */
+    /** Returns whether an object is an array, or a keyed collection whose order does not depend on its history. */
     public static boolean areSavedFor(Object collection) {
         if (collection instanceof HashMap || collection instanceof HashSet) {
             return !(collection instanceof LinkedHashMap || collection instanceof LinkedHashSet);
@@ -141,8 +141,8 @@ public final class Keys {
     }
 
     /**
-     * For equality by {@code equals}. That includes {@code BigDecimal}, whose natural order treats 1.0 and 1.00 as
-     * equal.
+     * Returns whether instances of a class are equal by {@code equals} exactly if their bytes are equal. This includes
+     * {@code BigDecimal}, although its natural order treats 1.0 and 1.00 as equal.
      */
     private static boolean isEqualByBytes(Class<?> type) {
         return VALUES.contains(type) || type == BigDecimal.class || (type.isRecord() && RECORDS.get(type));

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Rehashes the library maps and sets that were recovered field by field. Their tables have the order of the process that
- * saved them, in which enum constants and objects without a {@code hashCode} method had other hash codes.
+ * Rehashes the library maps and sets that were recovered field by field. Their tables have the order of the process
+ * that saved them, in which enum constants and objects without a {@code hashCode} method had other hash codes.
  */
 final class LibraryTables {
     private final List<Object> recovered = new ArrayList<>(0);
@@ -25,9 +25,10 @@ final class LibraryTables {
     }
 
     /**
-     * Refills the tables that do not find their keys, and returns whether there were any.
+     * Refills the tables that cannot find their keys, and returns whether there were any.
      *
-     * @param broken receives the class names of those that still do not, since they are unmodifiable
+     * @param broken receives the class names of the tables that still cannot find their keys, because they are
+     *     unmodifiable
      */
     boolean rehash(Consumer<String> broken) {
         if (recovered.isEmpty()) {
@@ -48,7 +49,8 @@ final class LibraryTables {
             Set<?> keys = table instanceof Map<?, ?> map ? map.keySet() : (Set<?>) table;
             return new ArrayList<>(keys).stream().allMatch(keys::contains);
         } catch (RuntimeException unreadable) {
-            return true; // An earlier version may have dropped its contents. The rest of the state must still open.
+            return true; // An earlier version may have dropped the table's contents. The rest of the state must still
+                         // load.
         }
     }
 

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides how the classes of libraries are saved, and which of them a store may name. */
 final class LibraryTypes {
-    /** Packages of data types that any field may hold, whatever its declared type. A final dot includes subpackages. */
+    /**
+     * Packages of data types that any field may hold, whatever its declared type. A name that ends with a dot includes
+     * subpackages.
+     */
     private static final List<String> KNOWN = List.of(
             "com.google.common.base",
             "com.google.common.collect",
@@ -31,7 +34,10 @@ final class LibraryTypes {
             "kotlin.ranges",
             "kotlin.time");
 
-    /** Their serialized form is JSON text, which turns decimals into doubles, longs into ints and bytes into strings. */
+    /**
+     * Classes whose serialized form is JSON text, which turns decimals into doubles, longs into ints and bytes into
+     * strings.
+     */
     private static final Set<String> INEXACT_FORM =
             Set.of("com.fasterxml.jackson.databind.node.BaseJsonNode", "tools.jackson.databind.node.BaseJsonNode");
 
@@ -89,13 +95,13 @@ final class LibraryTypes {
                         + ": copy its contents into a supported type, provide a StateCodec for it, or mark the field @Ephemeral");
     }
 
-    /** Returns why no object of a class may be saved or created; null if it may. */
+    /** Returns the reason why objects of a class may not be saved or created; null if they may. */
     static @Nullable String refusal(Class<?> type) {
         String name = type.getName();
         if (name.startsWith("com.google.common.cache.") || name.startsWith("com.github.benmanes.caffeine.")) {
             return "which is a cache, whose serialized form omits the entries";
         }
-        // Deserializing these can invoke any method.
+        // Deserializing objects of these classes can invoke any method.
         if (type.getPackageName().endsWith(".functors") || type.isSynthetic() || type.isHidden()) {
             return "which is code";
         }

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.encoding;
 
 /**
- * Takes the place of a {@code new Object()} that a constructor assigns to a saved field. Any other plain object may be a
- * sentinel that is compared with a constant, which a recovered copy would not match.
+ * Replaces a {@code new Object()} that a constructor assigns to a saved field. Other plain objects are not replaced,
+ * since they may be sentinels that are compared with a constant, which a recovered copy would not match.
  */
 final class Monitor {
     static final Serializer SERIALIZER = BuiltIn.<Monitor>object(

@@ -24,7 +24,10 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The serializers of the JDK's mutable collections. One that has a tracked subclass is restored as that subclass. */
+/**
+ * The serializers of the JDK's mutable collections. A collection that has a tracked subclass is restored as that
+ * subclass.
+ */
 final class MutableCollections {
     private static final String TRACKED = "dev.reknit.runtime.state.collections.";
     private static final String COMPARATOR = "=comparator Ljava/util/Comparator;";

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by the lock of the state.
  */
 final class ObjectLabels {
-    /** A small object leads to at most this many objects and elements. */
+    /** The maximum number of objects and elements that are reachable from a small object. */
     static final int MAX_SMALL = 64;
 
     /** This many characters, bits or primitives count as one element. */
@@ -42,10 +42,12 @@ final class ObjectLabels {
     private final ObjectTable table;
     private PartReader reader;
 
-    /** Holds removed objects until the state is next saved. */
+    /**
+     * The committed labels. Objects that were removed from the state stay in this map until the state is next saved.
+     */
     private Map<Object, Long> committed = new IdentityHashMap<>(4);
 
-    /** The labels that calls have added which may still be rolled back. */
+    /** The labels added by calls that may still be rolled back. */
     private Map<Object, Long> tentative = new IdentityHashMap<>(4);
 
     /** The remaining read budget of the current hash; negative if its object is not small. */
@@ -65,7 +67,7 @@ final class ObjectLabels {
         return committed.containsKey(object);
     }
 
-    /** Returns 0 for an object without a label. */
+    /** Returns the label of an object; 0 if it has none. */
     long label(Object object) {
         Long label = committed.get(object);
         return label != null ? label : tentative.getOrDefault(object, 0L);
@@ -91,13 +93,13 @@ final class ObjectLabels {
         private final long salt;
         private final boolean entersOld;
 
-        /** {@code salt} distinguishes the objects from earlier ones at the same positions. */
+        /** Creates a walk. {@code salt} distinguishes the new objects from earlier objects at the same positions. */
         Walk(long salt, boolean entersOld) {
             this.salt = salt;
             this.entersOld = entersOld;
         }
 
-        /** Starts at the objects that some parts of a labeled object refer to. */
+        /** Adds the objects that the given parts of a labeled object refer to as starting points of the walk. */
         void add(Object holder, List<Part> parts) {
             long base = Digest.mix(label(holder), salt);
             for (Part each : parts) {
@@ -121,7 +123,7 @@ final class ObjectLabels {
             return value != null && hasIdentity(value) && (entersOld || !isOld(value));
         }
 
-        /** Labels the objects that it reaches, and returns them. */
+        /** Labels the objects that the walk reaches, and returns them. */
         List<Object> run() {
             List<Object> reached = new ArrayList<>();
             for (Candidate next = ahead.poll(); next != null; next = ahead.poll()) {
@@ -171,7 +173,7 @@ final class ObjectLabels {
         return budget >= 0;
     }
 
-    /** Returns a hash of all that a value leads to; 0 if it is not small. */
+    /** Returns a hash of everything that is reachable from a value; 0 if the value is not small. */
     private long ofContents(@Nullable Object value) {
         budget = value != null && hasIdentity(value) ? MAX_SMALL : Integer.MAX_VALUE;
         long hash = ofValue(value);
@@ -207,7 +209,10 @@ final class ObjectLabels {
         return sum;
     }
 
-    /** A collection may be loaded as another class, so only its contents count. */
+    /**
+     * Returns a hash of an object's type. A collection may be loaded as another class, so only the kind of its contents
+     * counts.
+     */
     static long ofType(Object object) {
         Descriptor type = Serializers.of(object).descriptor();
         return type.contents() == Contents.NONE ? PartReader.hash(type.name()) : 1;
@@ -279,7 +284,7 @@ final class ObjectLabels {
         return Arrays.copyOf(to.array(), to.position());
     }
 
-    /** Takes the result of {@link #save} for the objects of a state that was just loaded. */
+    /** Applies the result of {@link #save} to the objects of a state that was just loaded. */
     void load(byte[] saved, GraphDecoding decoding) {
         for (ByteBuffer from = ByteBuffer.wrap(saved); from.hasRemaining(); ) {
             Object object = decoding.made(from.getLong());

@@ -55,7 +55,7 @@ public final class ObjectTable extends Numbers {
 
     private boolean gathers;
 
-    /** How many classes every reader of the next commit knows. */
+    /** The number of classes that every reader of the next commit already knows. */
     private int classesInLog;
 
     /** The encoded size of the objects compared since the start of the last full comparison, in bytes. */
@@ -64,7 +64,7 @@ public final class ObjectTable extends Numbers {
     /** Whether {@link #others} contains a {@link Marked} object. */
     private boolean shared;
 
-    /** The newly numbered objects that other graphs may still have. */
+    /** The newly numbered objects that other graphs may still contain. */
     private List<Marked> foreign = new ArrayList<>(0);
 
     /** Caches the last class for which {@link #reportsWrites} returned true. */
@@ -72,7 +72,7 @@ public final class ObjectTable extends Numbers {
 
     private long next = 1;
 
-    /** Null until the first journaled call. */
+    /** The hash of the values that journaled calls write; null until the first journaled call. */
     private @Nullable WrittenHash writtenHash;
 
     /** Whether this table only reads a graph that another table owns, and so must not change the marks. */
@@ -241,7 +241,10 @@ public final class ObjectTable extends Numbers {
         return keeper instanceof Marks marks ? marks.listener : null;
     }
 
-    /** Returns the objects that got their numbers since the last call, and that other graphs may still have. */
+    /**
+     * Returns the objects that were numbered since the last call of this method, and that other graphs may still
+     * contain.
+     */
     public List<Marked> takeForeign() {
         if (foreign.isEmpty()) {
             return List.of();
@@ -269,12 +272,13 @@ public final class ObjectTable extends Numbers {
     }
 
     /**
-     * Searches the graph for saved objects, and takes over those that are reachable. If one is not found, the whole
-     * graph has been walked, and all unreachable objects count as unsaved from now on, because they may still refer to
-     * it.
+     * Searches the graph for saved objects, and takes over those that are reachable. If an object is not found, the
+     * whole graph has been walked, and all unreachable objects count as unsaved from now on, because they may still
+     * refer to the missing object.
      *
      * @param parts the objects to find, as an identity set; the reachable ones are removed
-     * @param reached receives the reachable ones; also the others if an object cannot be read
+     * @param reached receives the reachable objects; if an object of the graph cannot be read, it also receives the
+     *     others
      */
     public void search(Object root, Set<Object> parts, Consumer<Object> reached) {
         GraphWalk walk = new GraphWalk(this, root);
@@ -414,7 +418,10 @@ public final class ObjectTable extends Numbers {
         next = Math.max(next, number + 1);
     }
 
-    /** Becomes the owner of an object, or else a sharer; returns whether the mark has the number. */
+    /**
+     * Makes this table the owner of an object, or else one of its sharers. Returns whether the object's mark holds the
+     * number.
+     */
     private boolean claim(Marked object, long number) {
         boolean owns = marks.takeOver(object, number);
         if (owns ? Keeper.isShared(object) : marks.share(object)) {

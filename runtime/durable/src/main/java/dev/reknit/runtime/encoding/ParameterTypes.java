@@ -47,7 +47,7 @@ public final class ParameterTypes {
                 }
             }
         } catch (TypeNotPresentException | MalformedParameterizedTypeException | LinkageError missing) {
-            return NONE; // A method works without the classes that only its type arguments name.
+            return NONE; // A method can run even if classes that appear only in its type arguments are missing.
         }
         return new ParameterTypes(List.copyOf(generic), true);
     }
@@ -58,7 +58,7 @@ public final class ParameterTypes {
     }
 
     /**
-     * Returns the types to check arguments against that were journaled with the given {@link #text}.
+     * Returns the types against which to check arguments that were journaled with the given {@link #text}.
      *
      * <p>If the text is unchanged, nothing is checked, so that a call after an unchecked cast is replayed with the same
      * arguments. If the journal has no text, an unchecked cast cannot be distinguished from a changed signature, so

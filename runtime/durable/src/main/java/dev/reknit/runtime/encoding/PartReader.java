@@ -25,7 +25,7 @@ final class PartReader extends StateWriter {
      * A field, element or entry.
      *
      * @param slot a hash of the field's name, the index of the element, or {@link #UNORDERED}
-     * @param key of a map's entry, or the element of any other collection; null for a field
+     * @param key the key of a map entry, or the element of any other collection; null for a field
      */
     record Part(long slot, @Nullable Object key, @Nullable Object value) {}
 
@@ -91,7 +91,10 @@ final class PartReader extends StateWriter {
         return parts;
     }
 
-    /** The last value is a hash of the text or array data that the serializer has written directly, if there is any. */
+    /**
+     * Returns the values that a serializer writes for an object. If the serializer writes text or array data directly,
+     * a hash of that data is the last value.
+     */
     private List<@Nullable Object> read(Object object, Serializer serializer) {
         values = new ArrayList<>();
         try {
@@ -101,7 +104,7 @@ final class PartReader extends StateWriter {
             }
             return values;
         } catch (Refusal unsaveable) {
-            return List.of(); // The next snapshot reports it.
+            return List.of(); // The next snapshot reports the failure.
         } finally {
             values = new ArrayList<>();
             cutTo(0);
@@ -109,7 +112,7 @@ final class PartReader extends StateWriter {
         }
     }
 
-    /** Returns 64 bits, because {@link String#hashCode} collides for ordinary short strings. */
+    /** Returns a 64-bit hash of a string, because {@link String#hashCode} collides for ordinary short strings. */
     static long hash(String text) {
         long hash = Digest.mix(1, text.length());
         long word = 0;

@@ -46,7 +46,7 @@ final class PieceTable {
         this.scan = scan;
     }
 
-    /** Returns the revision of a body for which no entry declares one. */
+    /** Returns the revision to assume for a body if no entry declares its revision. */
     static int firstRevision(byte[] body) {
         CRC32C checksum = new CRC32C();
         checksum.update(body);

@@ -56,7 +56,10 @@ final class PlatformValues {
         ALL.put(sample.getClass(), BuiltIn.value(sample.getClass(), name, fields, write, make));
     }
 
-    /** By reflection, because the bootstrap loader, which loads the agent's runtime, does not see {@code java.sql}. */
+    /**
+     * Registers a {@code java.sql} type. Uses reflection, because the bootstrap loader, which loads the agent's
+     * runtime, does not see {@code java.sql}.
+     */
     private static void sql(String name, boolean hasNanos) {
         Class<?> type;
         try {

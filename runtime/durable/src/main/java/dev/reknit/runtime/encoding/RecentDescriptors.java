@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches parsed class descriptors by their bytes. Each stored object repeats the descriptors of its classes, and for a
- * small one, parsing them costs more than the rest. Objects that are loaded share the result. Thread-safe.
+ * small object, parsing them costs more than the rest of the load. Loaded objects share the parsed descriptors.
+ * Thread-safe.
  */
 final class RecentDescriptors {
     private static final int SLOTS = 256;
@@ -25,7 +26,8 @@ final class RecentDescriptors {
         int start = from.at;
         int slot = slot(from);
         Entry known = ENTRIES[slot];
-        // A descriptor delimits itself, so input that begins with its bytes has exactly that one.
+        // A descriptor is self-delimiting, so input that begins with the bytes of the cached descriptor contains
+        // exactly that descriptor.
         if (known != null
                 && known.bytes.length <= from.left()
                 && Arrays.equals(known.bytes, 0, known.bytes.length, from.bytes, start, start + known.bytes.length)) {

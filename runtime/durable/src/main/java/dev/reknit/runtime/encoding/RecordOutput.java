@@ -34,7 +34,7 @@ final class RecordOutput {
     /** The number of bytes of the object's body that are in earlier records. */
     private long cutBytes;
 
-    /** The parts of the current object's body that earlier records have, if it is being copied. */
+    /** The parts of the current object's body that are in earlier records, if the body is being copied. */
     private final List<byte[]> copied = new ArrayList<>();
 
     /** How many more bytes may be copied; negative if there is no copy. */

@@ -151,8 +151,8 @@ final class RecordSerializer extends Serializer {
     }
 
     /**
-     * Returns the components that the constructor has replaced. Most keep their arguments, whose collections can then
-     * be filled later.
+     * Returns the components that the constructor has replaced. Most constructors keep their arguments, whose
+     * collections can then be filled later.
      */
     private List<CopiedComponent> copies(Object record, Object[] values) {
         List<CopiedComponent> copies = new ArrayList<>(0);

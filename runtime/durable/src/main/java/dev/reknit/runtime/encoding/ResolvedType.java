@@ -60,7 +60,9 @@ record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
                 }
             }
         } catch (TypeNotPresentException missing) {
-            return Map.of(); // A class works without the classes that only its supertypes' type arguments name.
+            return Map
+                    .of(); // A class can be used even if classes that appear only in the type arguments of its
+                           // supertypes are missing.
         }
         return bound;
     }
@@ -94,7 +96,7 @@ record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
         }
     }
 
-    // Written out, since the generated methods take 20 ms to link.
+    // Implemented by hand, since the generated methods take 20 ms to link.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ResolvedType that && raw == that.raw && arguments.equals(that.arguments);

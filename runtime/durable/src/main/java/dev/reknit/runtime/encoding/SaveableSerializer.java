@@ -28,7 +28,9 @@ final class SaveableSerializer extends Serializer {
     /** Whether the class is durable, so that each object has its own stored state. */
     private final boolean owns;
 
-    /** Whether some instances may be constants. Null until needed, because finding out initializes the class. */
+    /**
+     * Whether some instances may be constants. Null until needed, because determining the answer initializes the class.
+     */
     private volatile @Nullable Boolean constants;
 
     private SaveableSerializer(

@@ -15,7 +15,10 @@ final class Scan {
         this.classes = classes;
     }
 
-    /** Skips a value of the given type, and passes the numbers that it refers to to the consumer, if there is one. */
+    /**
+     * Skips a value of the given type. If {@code numbers} is not null, it receives the numbers of the objects that the
+     * value refers to.
+     */
     void skip(char letter, ByteInput in, @Nullable LongConsumer numbers) {
         switch (letter) {
             case 'Z', 'B' -> in.skip(1);

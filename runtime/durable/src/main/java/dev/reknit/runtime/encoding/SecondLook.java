@@ -120,7 +120,8 @@ public final class SecondLook {
         if (!passed
                 && next instanceof Saveable
                 && table.histories().get(table.number(next)) instanceof FieldHistory fields) {
-            // An audit compares the fields of an object that has a fingerprint; any other needs a current one.
+            // An audit compares the fields of an object that has a fingerprint. An object without a fingerprint needs a
+            // current one.
             if (!table.fingerprints().has(fields.number) && table.trial().write(next)) {
                 table.looked(next);
             }

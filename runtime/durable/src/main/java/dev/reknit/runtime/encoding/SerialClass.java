@@ -15,11 +15,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a class that the Java Object Serialization Specification gives a meaning.
+ * The members of a class that have a meaning in the Java Object Serialization Specification.
  *
  * @param levels the serializable classes of the hierarchy, the highest first; only the class itself if it is
  *     {@link Externalizable}
- * @param constructor creates an object as deserialization does; null if the class has no suitable one
+ * @param constructor creates an object as deserialization does; null if the class has no suitable constructor
  */
 record SerialClass(
         List<Level> levels,
@@ -127,7 +127,7 @@ record SerialClass(
         }
     }
 
-    /** Calls one of the methods, and throws what it throws. */
+    /** Invokes one of the serialization methods, and propagates its exception. */
     static @Nullable Object call(Method method, Object receiver, Object... arguments) throws IOException {
         try {
             return method.invoke(receiver, arguments);

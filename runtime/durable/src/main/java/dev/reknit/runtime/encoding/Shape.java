@@ -33,7 +33,7 @@ record Shape(String name, List<String> formerNames, List<Field> fields) {
             this(name, type, isFinal, List.of());
         }
 
-        /** Faster than the generated method, which each load of an object would call for each field. */
+        /** Implemented by hand for speed, since each load of an object calls this method for each field. */
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Field that
@@ -94,7 +94,7 @@ record Shape(String name, List<String> formerNames, List<Field> fields) {
         return parse(String.valueOf(constant.get(null)));
     }
 
-    // Written out, since the generated methods take 20 ms to link.
+    // Implemented by hand, since the generated methods take 20 ms to link.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Shape that

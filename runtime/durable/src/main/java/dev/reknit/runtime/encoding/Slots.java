@@ -29,8 +29,8 @@ final class Slots {
     private int count;
 
     /**
-     * The index of the byte array that has the record. {@link #places} has the read offset in it: first that of the
-     * final fields and, once the object is created, that of the other fields.
+     * The index of the byte array that contains the record. {@link #places} holds the read offset in that array:
+     * initially the offset of the final fields and, once the object is created, the offset of the other fields.
      */
     int[] parts = new int[INITIAL_CAPACITY];
 

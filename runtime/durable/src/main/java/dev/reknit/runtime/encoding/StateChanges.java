@@ -18,7 +18,7 @@ public final class StateChanges {
     private final int oldSlots;
     private final List<Change> changes = new ArrayList<>();
 
-    /** The objects that are compared at the end, as they were before. */
+    /** The earlier contents of the objects that are compared at the end. */
     private final Map<Long, StateNode> replaced = new LinkedHashMap<>();
 
     /** The slot of the current entry. */
@@ -161,7 +161,10 @@ public final class StateChanges {
         });
     }
 
-    /** Each index refers to the list as the changes before have left it. */
+    /**
+     * Compares two lists of elements. The index of each reported change refers to the list after the preceding changes
+     * have been applied.
+     */
     private void compare(long object, String type, int index, List<StateNode> before, List<StateNode> after) {
         if (isSet(type)) {
             compare(object, byValue(before), byValue(after), Operation.ADD);

@@ -81,8 +81,9 @@ public record StateHash(long value, Map<String, Integer> classes) {
         }
 
         /**
-         * Returns a hash of the immutable values that an object's final fields lead to. A load keeps the constructor's
-         * values there, so states that differ in them can never be made equal. Call {@link #build} first.
+         * Returns a hash of the immutable values that are reachable from an object's final fields. Loading keeps the
+         * constructor's values in those fields, so states that differ in these values can never be made equal. Call
+         * {@link #build} first.
          */
         public long finalValues(long root) {
             return finalValues(new StateNode.Reference(root), new HashSet<>(), 0);

@@ -20,7 +20,10 @@ public interface StateOwner extends CommitListener {
     @Nullable
     String key();
 
-    /** Returns why recovery could not create the object from its key; null if it could. */
+    /**
+     * Returns the reason why recovery would be unable to create the object from its key; null if recovery can create
+     * it.
+     */
     @Nullable
     String whyNotMade();
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public interface StateOwners {
-    /** For state that refers to no other durable object. */
+    /** The resolver for state that refers to no other durable object. */
     StateOwners NONE = (type, key) -> {
         throw new StateReadException(
                 "The saved state refers to a " + type.getName() + ", which is a separate durable object");

@@ -118,7 +118,7 @@ public final class StateReader extends ByteInput {
         return graph.constructed();
     }
 
-    /** Notes that no checkpoint has all objects of the state that is being read. */
+    /** Notes that the state being read contains objects that are not in any checkpoint. */
     void outdated() {
         graph.outdated();
     }
@@ -132,7 +132,7 @@ public final class StateReader extends ByteInput {
         return any[0];
     }
 
-    /** Returns whether creating the contents of the current object needs that object. */
+    /** Returns whether the current object must exist before its own contents can be created. */
     boolean isInFinalCycle() {
         return graph.isInFinalCycle(slot);
     }

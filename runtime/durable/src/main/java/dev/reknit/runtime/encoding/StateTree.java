@@ -107,7 +107,10 @@ public final class StateTree {
         return new StateNode.Elements(number, type.name(), fields, all);
     }
 
-    /** Changes by key leave a tree out of order. Only strings and boxed primitives can be sorted without classes. */
+    /**
+     * Returns whether the keys of a sorted collection can be sorted here. Changes by key leave the keys out of order,
+     * and only strings and boxed primitives can be sorted without classes.
+     */
     private static boolean hasKnownOrder(Descriptor type, Map<String, StateNode> fields, Collection<StateNode> keys) {
         return type.name().startsWith("java.util.Tree")
                 && new StateNode.Value("null", null).equals(fields.get("comparator"))

@@ -73,7 +73,9 @@ public final class StateTypes {
         return types;
     }
 
-    /** Returns the same classes for the state of another object, without resolving them again. */
+    /**
+     * Returns an allowlist with the same classes for the state of another object, without resolving the classes again.
+     */
     public StateTypes with(StateOwners otherOwners) {
         return new StateTypes(loader, otherOwners, declared, byName, root);
     }
@@ -173,7 +175,10 @@ public final class StateTypes {
         return found != null ? found : later(name);
     }
 
-    /** Admits the library classes of a store before any is needed, since the fields of one may lead to another. */
+    /**
+     * Admits the library classes of a store before any of them is needed, since the fields of one class may lead to
+     * another.
+     */
     void admit(List<StoredClass> stored) {
         for (int before = -1; before != byName.size(); ) {
             before = byName.size();
@@ -203,8 +208,8 @@ public final class StateTypes {
     }
 
     /**
-     * The allow-list: known data types, and the subtypes and package neighbours of the library types that fields
-     * declare.
+     * Returns whether a library class is allowed. Known data types are allowed, as are the subtypes of the library
+     * types that fields declare, and the classes in the packages of those types.
      */
     private boolean isAllowedLibrary(Class<?> type) {
         return CapturableTypes.hasLibraryState(type)
@@ -306,7 +311,7 @@ public final class StateTypes {
                 return UnwovenParts.failure(type);
             }
         } catch (ClassNotFoundException | LinkageError gone) {
-            // Renamed or removed, as the message below says.
+            // The class was renamed or removed, as the message below says.
         }
         return new StateReadException("The saved state has an object of the class " + name
                 + ", which is not among the allowed classes of this state. If the class was renamed or moved, give"

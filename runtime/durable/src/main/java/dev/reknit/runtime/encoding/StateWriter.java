@@ -134,7 +134,7 @@ public sealed class StateWriter permits FieldSum, FieldValues, PartReader {
         return classes.types();
     }
 
-    /** Returns whether arguments are written, which are read without the durable object. */
+    /** Returns whether this writer encodes call arguments, which are later read without the durable object. */
     boolean isForCall() {
         return numbers instanceof CallNumbers;
     }
@@ -351,7 +351,8 @@ public sealed class StateWriter permits FieldSum, FieldValues, PartReader {
     }
 
     /**
-     * Writes the length of the bytes after an offset in front of them, and moves them if necessary.
+     * Writes the length of the bytes that follow an offset in front of those bytes, and moves them if the length needs
+     * more space.
      *
      * @param from the offset of the byte that was reserved for the length
      */

@@ -47,20 +47,25 @@ public final class WatchList {
     private static final int MAX_ARGUMENT_BYTES = 1 << 10;
     private static final int MAX_PER_THREAD = 16;
 
-    /** A larger part takes too long to compare before each call. */
+    /** The limit on the elements of a part; a larger part takes too long to compare before each call. */
     private static final int MAX_ELEMENTS = 1 << 16;
 
     /** Limits the warnings about changes that were found late, since each one searches the whole state. */
     private static final int MAX_SEARCHES = 3;
 
-    /** An untracked part does not show its owner, so an atomic unit looks that up here. */
+    /**
+     * The parts that each thread holds. An untracked part does not refer to its owner, so an atomic unit looks up the
+     * owner here.
+     */
     private static final ThreadLocal<Deque<HeldEntry>> HELD_BY_THREAD = new ThreadLocal<>();
 
     private final ObjectTable table;
     private final StateBinding binding;
     private final Consumer<Object> addArgument = this::addArgument;
 
-    /** The oldest first; has duplicates until it is compacted. Guarded by itself. */
+    /**
+     * The parts that were handed out, oldest first. May contain duplicates until it is compacted. Guarded by itself.
+     */
     private final Deque<Entry> handedOut = new ArrayDeque<>(0);
 
     private int compactAt = MAX_HANDED_OUT;
@@ -68,7 +73,9 @@ public final class WatchList {
     /** The last of {@link #handedOut}, or null if that is empty. */
     private volatile @Nullable Entry newest;
 
-    /** The oldest first. The table has no fingerprints of these, since they need not be in the state. */
+    /**
+     * The watched arguments, oldest first. The table has no fingerprints of them, since they need not be in the state.
+     */
     private final Deque<Entry> arguments = new ArrayDeque<>(0);
 
     /** Objects without a number that calls have copied, and may have added to the state. By identity. */
@@ -189,7 +196,9 @@ public final class WatchList {
         binding.listener().partWatched();
     }
 
-    /** Runs code that saves or compares the state. The parts that it reads must not displace those that callers hold. */
+    /**
+     * Runs code that saves or compares the state. The parts that it reads must not displace those that callers hold.
+     */
     public boolean suspend(BooleanSupplier reading) {
         boolean before = suspended;
         suspended = true;
@@ -217,9 +226,9 @@ public final class WatchList {
     }
 
     /**
-     * Passes on the arguments that have changed.
+     * Passes the arguments that have changed to {@code changed}.
      *
-     * @param byCall whether a call compares, after which the limits apply
+     * @param byCall whether a call triggers the comparison; if so, the limits are applied afterwards
      */
     void compareArguments(boolean byCall, Consumer<Object> changed) {
         if (arguments.isEmpty()) {
@@ -239,8 +248,8 @@ public final class WatchList {
     /**
      * Compares the parts that were handed out, and the untracked parts in them.
      *
-     * @param byCall whether a call compares, after which the limits apply
-     * @return whether one of them was never saved, so that there is nothing to compare it with
+     * @param byCall whether a call triggers the comparison; if so, the limits are applied afterwards
+     * @return whether one of the parts was never saved, so that there is nothing to compare it with
      */
     boolean compareHandedOut(boolean byCall, Consumer<Object> changed, Consumer<Object> unchanged) {
         boolean withLarge = byCall && readDuringCall;
@@ -317,7 +326,10 @@ public final class WatchList {
         return HELD_BY_THREAD.get() != null;
     }
 
-    /** Passes on the parts that this thread holds, with the keepers of their states. Drops them, unless that throws. */
+    /**
+     * Passes the parts that this thread holds to a consumer, with the keepers of their states. Then drops the parts,
+     * unless the consumer has thrown.
+     */
     public static void drainHeldByThread(BiConsumer<Object, Keeper> to) {
         Deque<HeldEntry> held = HELD_BY_THREAD.get();
         if (held != null) {
@@ -334,7 +346,7 @@ public final class WatchList {
 
     // ---- dropping
 
-    /** Drops the objects that were handed out, but that the last encoding has not met: they are not in the state. */
+    /** Drops the objects that were handed out, but that the last encoding did not reach: they are not in the state. */
     public void dropUnknown() {
         synchronized (handedOut) {
             handedOut.removeIf(each -> {
@@ -416,7 +428,9 @@ public final class WatchList {
         reportedLarge = true;
     }
 
-    /** Returns a receiver for the changes that a checkpoint finds, which warns of those that no call would have found. */
+    /**
+     * Returns a receiver for the changes that a checkpoint finds, which warns of those that no call would have found.
+     */
     Consumer<Object> lateChangeReporter() {
         if (searches == MAX_SEARCHES || table.comparesLittle()) {
             return any -> {};

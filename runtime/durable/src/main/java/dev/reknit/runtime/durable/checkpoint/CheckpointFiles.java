@@ -6,7 +6,10 @@ import dev.reknit.runtime.durable.context.StoreExtension;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the store's index and directory of one object's checkpoint files, and prunes them. For the checkpoint writer. */
+/**
+ * Maintains the entries for one object's checkpoint files in the store's index and directory, and prunes the files.
+ * Used by the checkpoint writer.
+ */
 final class CheckpointFiles {
     private final ObjectContext object;
     private final Runnable pruneJournal;
@@ -24,7 +27,9 @@ final class CheckpointFiles {
         object.store().extensions().forEach(StoreExtension::checkpointed);
     }
 
-    /** Appends the list of the object's files to the journal, and returns its position, which may not be durable yet. */
+    /**
+     * Appends the list of the object's files to the journal, and returns its position, which may not be durable yet.
+     */
     long appendList(StoredCheckpoint newest) {
         StoreContext store = object.store();
         return store.contents()
@@ -36,7 +41,10 @@ final class CheckpointFiles {
                         store.checkpointIndex().of(object.identity()));
     }
 
-    /** Deletes the files beyond those to keep. If the oldest is another one then, the journal is pruned, too. */
+    /**
+     * Deletes the files that exceed the number to keep. If this changes which file is the oldest, prunes the journal
+     * too.
+     */
     void prune() {
         StoreContext store = object.store();
         for (StoredCheckpoint each : store.checkpointIndex()

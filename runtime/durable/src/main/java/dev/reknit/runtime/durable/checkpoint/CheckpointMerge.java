@@ -74,8 +74,8 @@ final class CheckpointMerge {
     }
 
     /**
-     * Marks the unreachable parts as unsaved, except those that the journal has referred to since: they stay in the
-     * file.
+     * Marks the unreachable parts as unsaved. Parts that the journal has referred to in the meantime are exempt, and
+     * stay in the file.
      */
     private void forgetOthers() {
 

@@ -12,6 +12,9 @@ public interface CheckpointRequests {
      */
     CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean needed);
 
-    /** Returns whether another thread is still to write a checkpoint, and keeps the object reachable until then. */
+    /**
+     * Returns whether a checkpoint is pending on another thread, which keeps the object reachable until the checkpoint
+     * is written.
+     */
     boolean isRequested();
 }

@@ -58,7 +58,7 @@ final class CheckpointTask {
     /** Whether a {@link LogCheckpoint} has taken the place of the file. */
     private boolean isLogged;
 
-    /** Whether no change in the file can still be rolled back; otherwise the older files stay. */
+    /** Whether all changes in the file are beyond rollback. If not, the older files are kept. */
     private boolean settled;
 
     /** The file that this one builds on; null for a full checkpoint. */
@@ -161,7 +161,10 @@ final class CheckpointTask {
         }
     }
 
-    /** Only a timeout at shutdown is logged. Otherwise the requester gets it, or a trigger tries again. */
+    /**
+     * Returns the exception for a lock timeout. Only a timeout at shutdown is logged; otherwise the requester receives
+     * the exception, or a trigger tries again.
+     */
     private RuntimeException busy() {
         if (reason != CheckpointReason.SHUTDOWN) {
             return new LockTimeoutException("No checkpoint of " + object
@@ -175,7 +178,10 @@ final class CheckpointTask {
         return busy;
     }
 
-    /** Another thread has changed a collection during the encoding, without the lock. It may have finished by now. */
+    /**
+     * Handles an encoding that failed because another thread changed a collection without the lock. That thread may
+     * have finished by now, so a retry can succeed.
+     */
     private void retry(ConcurrentModificationException busy) {
         if (attempt < MAX_ATTEMPTS) {
             CheckpointTask next = new CheckpointTask(journal, triggers, pin, files, reason, needed);
@@ -272,7 +278,7 @@ final class CheckpointTask {
 
     private void written(Snapshot snapshot, long tookNanos) {
         StoredCheckpoint file = new StoredCheckpoint(snapshot, Objects.requireNonNull(header));
-        files.add(file); // First, since a standby looks there for everything that counts as saved.
+        files.add(file); // Add the file first, since a standby searches the files for everything that counts as saved.
         unsaved.fileWritten(position);
         journal.buildOn(file);
         triggers.recordCost(tookNanos);
@@ -337,7 +343,10 @@ final class CheckpointTask {
         });
     }
 
-    /** Leaves the changes for the next checkpoint. At shutdown a call may never end, and then there is no next one. */
+    /**
+     * Leaves the changes for the next checkpoint. At shutdown a running call may never end, in which case no further
+     * checkpoint is written.
+     */
     private void restoreChanges() {
         ChangedParts parts = taken;
         if (parts == null) {

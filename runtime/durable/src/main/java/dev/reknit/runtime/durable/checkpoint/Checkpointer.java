@@ -42,7 +42,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
     /**
      * Creates the checkpointer and the journal of an object.
      *
-     * @param pruneJournal prunes the store's journal, after the object has come to need less of it
+     * @param pruneJournal prunes the store's journal; run when the object no longer needs some of its records
      */
     public Checkpointer(ObjectContext object, CallJournal.Factory mode, Runnable pruneJournal) {
         this.object = object;
@@ -91,7 +91,10 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         }
     }
 
-    /** Does not throw, even without a thread or memory for a timer: the change itself has succeeded. */
+    /**
+     * Activates the pin and the triggers after a change. Does not throw, even if no thread or memory is available for a
+     * timer, because the change itself has succeeded.
+     */
     private void trigger(boolean byCall) {
         try {
             if (journal.unsaved().pending().hasUnlogged()) {
@@ -176,7 +179,10 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         return last != null && !last.isDone() && !object.store().writer().isThisThread();
     }
 
-    /** Logs the changes of a packed object on this thread, unless it would have to wait; returns whether it did. */
+    /**
+     * Logs the changes of a packed object on this thread, unless the thread would have to wait. Returns whether the
+     * changes were logged.
+     */
     public boolean tryLogNow() {
         if (UndoLog.current() != null
                 || isRequested()
@@ -234,8 +240,8 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
     }
 
     /**
-     * Saves the changes before their timers expire, because memory is short. Does nothing while a call is running on the
-     * object. A failure is reported, and leaves the object pinned.
+     * Saves the changes before their timers expire, because memory is short. Does nothing while a call is running on
+     * the object. A failure is reported, and leaves the object pinned.
      *
      * @param endsComparisons whether the parts that were handed out are compared for the last time
      */

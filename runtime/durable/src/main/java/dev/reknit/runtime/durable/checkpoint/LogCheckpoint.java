@@ -6,8 +6,8 @@ import dev.reknit.runtime.durable.context.Measures;
 import dev.reknit.runtime.durable.context.ObjectContext;
 
 /**
- * The checkpoint of a small keyed object, which writes no file: it appends the changes that the journal lacks, and leaves
- * the rest to compaction.
+ * The checkpoint of a small keyed object, which writes no file: it appends the changes that the journal lacks, and
+ * leaves the rest to compaction.
  */
 final class LogCheckpoint {
     private LogCheckpoint() {}
@@ -22,7 +22,10 @@ final class LogCheckpoint {
                 && journal.unsaved().volume().isSmall();
     }
 
-    /** Returns false where the application has asked for a file, which is a restore point. */
+    /**
+     * Returns whether a logged checkpoint may replace a file. It may not if the application has asked for a file, which
+     * is a restore point.
+     */
     static boolean replacesFile(CallJournal journal, CheckpointReason reason, boolean needed) {
         ObjectContext object = journal.object();
         boolean isImplicit = switch (reason) {

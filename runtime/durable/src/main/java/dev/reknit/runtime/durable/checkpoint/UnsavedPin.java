@@ -15,12 +15,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an object reachable while it has changes that neither the journal nor a checkpoint has, so that the garbage
- * collector cannot lose them. An abandoned object gets no calls. So one that has been idle for some seconds is saved
- * and unpinned, and one that is in use is not. An object with a checkpoint interval is left to the {@link Triggers}.
+ * Keeps an object reachable while it has changes that are in neither the journal nor a checkpoint, so that the garbage
+ * collector cannot lose them. An abandoned object receives no calls. Therefore an object that has been idle for some
+ * seconds is saved and unpinned, while an object in use stays pinned. An object with a checkpoint interval is left to
+ * the {@link Triggers}.
  *
- * <p>It is also pinned while it <i>may</i> have such changes: after a caller got a {@linkplain WatchList watched part},
- * until that was compared. Thread-safe.
+ * <p>The object is also pinned while it <i>may</i> have such changes: from the time a caller obtains a
+ * {@linkplain WatchList watched part} until that part has been compared. Thread-safe.
  */
 final class UnsavedPin {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -31,7 +32,10 @@ final class UnsavedPin {
 
     private static final long MAX_WAIT_SECONDS = 30;
 
-    /** The first comparison may come after the caller has got a part, but before it changes it. */
+    /**
+     * More than one comparison is needed, since the first may run after the caller has obtained a part, but before the
+     * caller changes it.
+     */
     private static final int COMPARISONS = 2;
 
     private final ObjectContext object;
@@ -44,7 +48,7 @@ final class UnsavedPin {
     private volatile int comparisonsLeft;
     private volatile long comparisonNanos;
 
-    /** Whether it is pinned only for watched parts, and no change was reported since. */
+    /** Whether the object is pinned only for watched parts, and no change has been reported since. */
     private volatile boolean isUnchanged;
 
     private @Nullable Cancellable timer;
@@ -67,7 +71,10 @@ final class UnsavedPin {
         }
     }
 
-    /** Getting a part and changing it count as one use of the object, after which it may be idle. */
+    /**
+     * Pins the object for a change. Obtaining a part and changing it count as one use of the object, after which the
+     * object may be idle.
+     */
     private synchronized void pinChanged() {
         isUnchanged = false;
         changes = object.measures().changes();
@@ -167,7 +174,7 @@ final class UnsavedPin {
         return journal.unsaved().pending().hasUnlogged();
     }
 
-    /** Follows a checkpoint that was written, or whose failure was reported. */
+    /** Updates the pin after a checkpoint was written, or its failure was reported. */
     private synchronized void attempted() {
         saved();
         scheduleIfDue(comparisonsLeft > 0 ? IDLE_NANOS : 2 * IDLE_NANOS);
@@ -180,7 +187,10 @@ final class UnsavedPin {
         }
     }
 
-    /** Checks again afterwards, since a thread that has just changed the object may have found it still pinned. */
+    /**
+     * Unpins the object unless it has changed. Checks again afterwards, since a thread that has just changed the object
+     * may have found it still pinned.
+     */
     private synchronized void unpinUnless(BooleanSupplier isChanged) {
         Object self = pinned;
         if (self != null && comparisonsLeft == 0 && !isChanged.getAsBoolean()) {
@@ -219,7 +229,7 @@ final class UnsavedPin {
         task.get(MAX_WAIT_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Returns whether any were left. */
+    /** Cancels the remaining comparisons, and returns whether there were any. */
     synchronized boolean cancelComparisons() {
         boolean any = comparisonsLeft > 0;
         comparisonsLeft = 0;

@@ -221,7 +221,7 @@ public final class CommandJournal extends CallJournal {
         return object().isObtainedByKey();
     }
 
-    /** Only the live object can turn its commands into a state. */
+    /** Returns whether the object has commands to compact. Only the live object can turn its commands into a state. */
     @Override
     public boolean isCostlyToCompact() {
         return object().log().last() != 0 && object().measures().changes() > 0;

@@ -16,11 +16,12 @@ final class LoggedCheckpointUndo extends Undo {
     private LoggedCheckpointUndo() {}
 
     /**
-     * Such a checkpoint.
+     * A checkpoint that was logged within running calls.
      *
-     * @param journal not the state, since another replica may be the primary by the time of the rollback
-     * @param base the position that it builds on; negative if it has the whole state
-     * @param parts its contents
+     * @param journal the object's journal; held instead of the state, since another replica may be the primary by the
+     *     time of the rollback
+     * @param base the position that the checkpoint builds on; negative if it has the whole state
+     * @param parts the contents of the checkpoint
      */
     record Enclosed(CallJournal journal, long position, long base, ChangedParts parts) {}
 
@@ -46,7 +47,10 @@ final class LoggedCheckpointUndo extends Undo {
         }
     }
 
-    /** While no record builds on the checkpoint, the next one can take its place. Otherwise that has the whole state. */
+    /**
+     * Marks the changes of a voided checkpoint as unsaved. If no record builds on the checkpoint, the next checkpoint
+     * can take its place. Otherwise the next checkpoint contains the whole state.
+     */
     private static void restoreChanges(Enclosed checkpoint) {
         ObjectContext object = checkpoint.journal().object();
         UnsavedState state = checkpoint.journal().unsaved();
@@ -63,16 +67,19 @@ final class LoggedCheckpointUndo extends Undo {
         try {
             checkpoint.journal().object().log().abort(checkpoint.position());
         } catch (StoreException failed) {
-            // The store has reported that, and rejects every call from now on.
+            // The store has reported the failure, and rejects every call from now on.
         }
     }
 
-    /** The checkpoint may have changes of the failed call, which must not reappear once its caller has seen the failure. */
+    /**
+     * Waits until the abort is durable. The checkpoint may contain changes of the failed call, which must not reappear
+     * once the caller has seen the failure.
+     */
     private static void awaitAbort(CallJournal journal) {
         try {
             journal.awaitDurable();
         } catch (StoreException failed) {
-            // As above.
+            // The store has reported the failure, and rejects every call from now on.
         }
     }
 

@@ -6,8 +6,8 @@ import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 
 /**
- * Reads the changes of a journaled call, and notes the signs that its replay may have another effect. The effects of such
- * a call are logged as values. Guarded by the object's lock.
+ * Reads the changes of a journaled call, and notes the signs that its replay may have another effect. The effects of
+ * such a call are logged as values. Guarded by the object's lock.
  */
 final class ReplayRisks implements CallChanges.Source {
     private boolean nondeterministic;
@@ -59,12 +59,12 @@ final class ReplayRisks implements CallChanges.Source {
         changedCopy(part);
     }
 
-    /** Returns whether the journal alone may not lead to the state that the call has left. */
+    /** Returns whether replaying the journal alone may fail to reproduce the state after the call. */
     boolean isNondeterministic() {
         return nondeterministic;
     }
 
-    /** Returns whether there is any risk, and resets them. */
+    /** Returns whether any risk was noted, and clears the noted risks. */
     boolean take() {
         boolean any = nondeterministic || usedUnsavedAtomic;
         nondeterministic = false;

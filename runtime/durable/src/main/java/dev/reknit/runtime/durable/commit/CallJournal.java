@@ -30,7 +30,7 @@ public abstract class CallJournal implements JournalMode {
 
     private volatile UnsavedState unsaved;
 
-    /** The file that the next one may build on; null if that has to be a full checkpoint. */
+    /** The file that the next file may build on; null if the next file must be a full checkpoint. */
     private @Nullable StoredCheckpoint newestFile;
 
     /** Whether the state was encoded since the last {@link #commitRestoredParts}. */
@@ -95,7 +95,10 @@ public abstract class CallJournal implements JournalMode {
         }
     }
 
-    /** Returns whether the store may have nothing of an object that the application has constructed. Needs no lock. */
+    /**
+     * Returns whether the application has constructed the object, and the store may not yet contain any of its state.
+     * Needs no lock.
+     */
     public final boolean isOnlyConstructed() {
         return unsaved.baseline().isConstructed() && !object.isProvisional() && object.saves();
     }
@@ -134,8 +137,8 @@ public abstract class CallJournal implements JournalMode {
     }
 
     /**
-     * Commits the parts that a failed call on another object has restored, before its caller sees the failure. Encodings
-     * do not wait for such calls, so the store may have their changes. Takes the lock, and does not throw.
+     * Commits the parts that a failed call on another object has restored, before its caller sees the failure.
+     * Encodings do not wait for such calls, so the store may have their changes. Takes the lock, and does not throw.
      */
     public final void commitRestoredParts() {
         if (!encoded || !object.saves() || object.hasReplicas()) {
@@ -169,8 +172,8 @@ public abstract class CallJournal implements JournalMode {
     // ---- records
 
     /**
-     * Encodes the unsaved changes. Either {@link #appended} or {@link UnsavedState#recordFailed} has to follow before the
-     * lock is released.
+     * Encodes the unsaved changes. Either {@link #appended} or {@link UnsavedState#recordFailed} has to follow before
+     * the lock is released.
      *
      * @throws StateCaptureException if a part cannot be saved
      */
@@ -201,22 +204,28 @@ public abstract class CallJournal implements JournalMode {
     // ---- checkpoint files
 
     /**
-     * Builds on a recovered state, whose parts the table knows.
+     * Continues from a recovered state, whose parts the table knows.
      *
-     * @param file the checkpoint that it was read from, if any
-     * @param inJournal whether that has an older state
+     * @param file the checkpoint that the state was read from, if any
+     * @param inJournal whether that checkpoint is older than the recovered state
      */
     public void resume(GraphDecoding decoding, @Nullable StoredCheckpoint file, long position, boolean inJournal) {
         buildOn(file);
         unsaved.resumeAt(position, inJournal);
     }
 
-    /** Returns whether the journal must have all that the next file has, so that it can replace a damaged file. */
+    /**
+     * Returns whether the journal must contain everything that is in the next file, so that the journal can replace a
+     * damaged file.
+     */
     public boolean backsFiles() {
         return false;
     }
 
-    /** Commits all changes before a file is encoded that the journal {@linkplain #backsFiles backs}; returns its position. */
+    /**
+     * Commits all changes before a file is encoded that the journal {@linkplain #backsFiles backs}; returns its
+     * position.
+     */
     public long commitBeforeFile() {
         save();
         return object.log().last();
@@ -230,7 +239,10 @@ public abstract class CallJournal implements JournalMode {
     /** Returns whether the object may do without files, and leave its records to compaction. */
     public abstract boolean allowsPacking();
 
-    /** Returns whether a file should be written before compaction, which would else have to carry or merge much. */
+    /**
+     * Returns whether a file should be written before compaction, which would otherwise have to carry over or merge a
+     * lot of data.
+     */
     public abstract boolean isCostlyToCompact();
 
     public final @Nullable StoredCheckpoint newestFile() {
@@ -259,7 +271,7 @@ public abstract class CallJournal implements JournalMode {
         state.moveTo(object, this, listener);
     }
 
-    /** Forgets all that is known of the state of a standby, which is about to get another. */
+    /** Discards all information about the state of a standby, which is about to receive a new state. */
     public void forgetState() {
         unsaved.retire();
         unsaved = new UnsavedState(object, this, listener);

@@ -16,7 +16,8 @@ public final class CheckpointAppender {
     /**
      * Appends a checkpoint, and returns the position of its last part.
      *
-     * @param ofUnit whether it counts only if a transaction commits, whose record then has the time
+     * @param ofUnit whether the checkpoint takes effect only if a transaction commits; the record of that transaction
+     *     then holds the timestamp
      */
     public static long append(ObjectContext object, EncodedCheckpoint taken, boolean ofUnit) {
         return append(object, taken, ofUnit ? null : CheckpointStamp.now(false));

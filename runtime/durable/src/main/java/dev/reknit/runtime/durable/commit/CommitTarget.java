@@ -1,16 +1,19 @@
 package dev.reknit.runtime.durable.commit;
 
-/** A durable object as commits see it. They find it as the listener of the object's lock, which the caller holds. */
+/**
+ * The view that commits have of a durable object. A commit finds it as the listener of the object's lock. The caller
+ * holds that lock.
+ */
 public interface CommitTarget {
-    /** Returns its journal. Needs no lock. */
+    /** Returns the object's journal. Needs no lock. */
     CallJournal calls();
 
     /** Returns whether an atomic unit has constructed the object, and nothing of it is saved yet. */
     boolean isNewInUnit();
 
-    /** The journal has a committed atomic unit that changed the object. */
+    /** Notes that the journal contains a committed atomic unit that changed the object. */
     void changedByUnit();
 
-    /** The journal has the outcome of the unit for which the object was in doubt. */
+    /** Notes that the journal contains the outcome of the unit for which the object was in doubt. */
     void resolved();
 }

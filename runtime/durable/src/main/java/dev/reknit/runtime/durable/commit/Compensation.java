@@ -9,8 +9,9 @@ import java.lang.ref.Reference;
 import java.util.function.Consumer;
 
 /**
- * Commits the parts that a rollback has restored, after journaled calls in its scope have committed them. Their records
- * stay valid, since later ones may build on them. For the thread of the scope.
+ * Commits the parts that a rollback has restored, if journaled calls in the rolled-back scope had already committed
+ * changes to them. The records of those calls stay valid, since later records may build on them. Used by the thread of
+ * the scope.
  */
 final class Compensation implements Runnable {
     private final ObjectContext object;
@@ -56,12 +57,15 @@ final class Compensation implements Runnable {
         }
     }
 
-    /** The changes must not reappear once the caller has seen the failure. */
+    /**
+     * Waits until the compensation is durable, since the rolled-back changes must not reappear once the caller has seen
+     * the failure.
+     */
     private void await(long position) {
         try {
             object.store().store().awaitDurable(position);
         } catch (StoreException failed) {
-            // The store has reported that, and rejects every call from now on.
+            // The store has reported the failure, and rejects every call from now on.
         }
     }
 }

@@ -29,7 +29,7 @@ public final class EarlyReads {
     /** The position of the last record that its caller waits for; 0 if there was none. Written with the lock held. */
     private final AtomicLong awaited = new AtomicLong();
 
-    /** Whether the holder of the lock has appended that record. */
+    /** Whether the holder of the lock has appended the record at the {@code awaited} position. */
     private boolean holderAwaits;
 
     private boolean holderChanged;
@@ -96,7 +96,10 @@ public final class EarlyReads {
         }
     }
 
-    /** Returns false after the store has failed: that was reported, and its objects may still be read. */
+    /**
+     * Returns whether the last awaited record is not durable yet. Returns false after the store has failed: the failure
+     * was reported, and the store's objects may still be read.
+     */
     private boolean isAhead() {
         long position = awaited.getAcquire();
         return position != 0 && position > store.durable() && store.failure() == null;

@@ -21,11 +21,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves a prepared unit whose decider did not answer, once that is back. Its objects reject changes until then.
+ * Resolves a prepared unit whose decider did not answer, once the decider is available again. The unit's objects reject
+ * changes until then.
  *
  * <p>The undo log ends with the call. So the objects are rolled back at once, and get their new state from an image if
- * the unit turns out to have committed. A deciding store has applied its own part, and commits it as soon as it resumes:
- * there the objects keep their new state. Used by one thread at a time.
+ * the unit turns out to have committed. A deciding store has applied its own part, and commits it as soon as the store
+ * resumes, so the objects of that store keep their new state. Used by one thread at a time.
  */
 public final class InDoubtUnit {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -63,7 +64,7 @@ public final class InDoubtUnit {
         return decides instanceof OuterTransaction;
     }
 
-    /** Throws for an object in doubt: the next one with its key would miss the outcome. */
+    /** Throws if an object is in doubt, because the next object with its key would miss the outcome. */
     public static void checkReleasable(ObjectContext object) {
         if (object.state() == ObjectState.IN_DOUBT) {
             throw new StoreException(object + " cannot be released: " + object.ending() + ".", null);

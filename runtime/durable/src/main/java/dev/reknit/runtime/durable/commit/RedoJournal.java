@@ -113,7 +113,10 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         return any;
     }
 
-    /** Only a call gets here that has thrown, and whose changes {@code skipOn} keeps. */
+    /**
+     * Handles the end of an inner call. Only reached by a call that has thrown, and whose changes are kept because of
+     * {@code skipOn}.
+     */
     @Override
     public void innerCallEnded(UndoLog log, int from, boolean settled) {
         unsaved().calls().readSoFar(to -> log.changedSince(from, to));

@@ -12,13 +12,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable objects that an encoding refers to, and that were never saved. They are saved before it: from the key
- * alone, recovery would construct them without their constructors' arguments. Thread-safe.
+ * The durable objects that an encoding refers to, and that were never saved. They are saved before the encoding,
+ * because from the key alone, recovery would construct them without their constructors' arguments. Thread-safe.
  */
 public final class ReferredObjects {
     private final ObjectContext from;
 
-    /** With the objects themselves, to keep them reachable. Null for none, which every call checks. */
+    /**
+     * Maps the journals to their objects, to keep the objects reachable. Null if there are none, which every call
+     * checks.
+     */
     private volatile @Nullable Map<CallJournal, Object> unsaved;
 
     ReferredObjects(ObjectContext from) {
@@ -90,7 +93,10 @@ public final class ReferredObjects {
         }
     }
 
-    /** Saves objects with a running call before this thread's outermost call returns; without one, as an outside write. */
+    /**
+     * Saves objects on which a call is running. They are saved before this thread's outermost call returns or, if this
+     * thread is in no call, as an outside write.
+     */
     private static void saveLater(Map<CallJournal, Object> inCalls) {
         UndoLog log = UndoLog.current();
         if (log == null) {

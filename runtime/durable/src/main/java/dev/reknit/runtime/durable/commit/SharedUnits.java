@@ -88,7 +88,10 @@ public final class SharedUnits {
         }
     }
 
-    /** A missing decision means rollback only in the store that would have it. A new store would invent that outcome. */
+    /**
+     * Returns the store that decides a unit. A missing decision means rollback only in the original deciding store; a
+     * newly created store would wrongly imply a rollback.
+     */
     private StoreContext decidingStore(UnitRecord unit, Function<String, @Nullable StoreContext> others) {
         String decides = unit.stores().get(0);
         boolean isCustom = decides.startsWith(Deciders.CUSTOM_PREFIX);
@@ -113,10 +116,10 @@ public final class SharedUnits {
     }
 
     /**
-     * Appends again the decisions before a position that others may still ask for, because the journal is about to be
-     * pruned there.
+     * Appends again the decisions that precede a position and that other participants may still ask for, because the
+     * journal is about to be pruned up to that position.
      *
-     * @param others finds an open store by its name; null if it is not open
+     * @param others finds an open store by its name; returns null if the store is not open
      */
     public void carry(long before, Function<String, @Nullable StoreContext> others) {
         long last = 0;

@@ -211,8 +211,8 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     }
 
     /**
-     * Without this record, the deciding store is asked when this one is opened. The outcome stands, even if a lock was
-     * lost since.
+     * Appends the outcome of the unit. Without this record, the deciding store is asked when this store is opened. The
+     * outcome remains valid even if a lock has been lost since.
      */
     void appendOutcome(Kind kind) {
         if (written != null) {
@@ -220,7 +220,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
             try {
                 Lease.without(() -> append(outcome));
             } catch (StoreException ended) {
-                // The store has reported that.
+                // The store has reported the failure.
             }
         }
     }

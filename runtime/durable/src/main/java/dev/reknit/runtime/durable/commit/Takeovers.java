@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
 public final class Takeovers {
     private Takeovers() {}
 
-    /** Passes on those parts, with each other state that may have them. */
+    /** Passes each part that was taken over to a consumer, with each other state that may contain it. */
     static void forEach(UnsavedState state, BiConsumer<Object, UnsavedState> to) {
         List<Marked> taken = state.table().takeForeign();
         for (int i = 0; i < taken.size(); i++) {
@@ -35,8 +35,8 @@ public final class Takeovers {
     }
 
     /**
-     * Reports those that both states still have. That takes a search of both, so it is done once for each combination of
-     * classes, by the thread that writes the other object's checkpoints.
+     * Reports the parts that both states still contain. This requires a search of both states, so it is done once for
+     * each combination of classes, by the thread that writes the other object's checkpoints.
      */
     public static void reportShared(UnsavedState state) {
         if (state.table().hasForeign()) {
@@ -52,7 +52,8 @@ public final class Takeovers {
                 && taker.store()
                         .isFirst(List.of(taker.type().type(), giver.type().type(), part.getClass()))) {
             var unused = giver.store().writer().submit(() -> {
-                // With both locks, since the part may move again between two searches. Skipped if either is busy.
+                // Hold both locks, since the part may move again between the two searches. The check is skipped if
+                // either lock is busy.
                 if (own.betweenCalls(() -> other.betweenCalls(() -> saves(other, part) && saves(own, part)))) {
                     taker.store().report(StoreCode.STATE_SHARED, part.getClass().getTypeName(), taker, giver);
                 }

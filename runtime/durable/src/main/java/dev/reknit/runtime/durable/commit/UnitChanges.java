@@ -111,7 +111,10 @@ public final class UnitChanges implements ChangedObjects {
         }
     }
 
-    /** An object of a shared store commits only with its like, so a mere suspicion must not enlist it beside others. */
+    /**
+     * Returns whether an object can commit together with the other locked objects. An object of a shared store commits
+     * only with objects of the same kind, so a change that is merely suspected must not enlist it beside others.
+     */
     private boolean canCommitWithOthers(CallJournal journal) {
         return !journal.object().store().isOfOneObject()
                 || locked.stream()
@@ -138,8 +141,8 @@ public final class UnitChanges implements ChangedObjects {
     }
 
     /**
-     * The undo log lacks an untracked part that was changed through a reference from before the unit, such as one in a
-     * field of a service.
+     * Adds the objects whose untracked parts have changed. The undo log misses a change that was made through a
+     * reference from before the unit, such as one in a field of a service.
      */
     private void addUntracked() {
         for (CallJournal each : locked) {
@@ -153,7 +156,10 @@ public final class UnitChanges implements ChangedObjects {
         }
     }
 
-    /** The undo log lacks reflective writes. The audit of the commit finds them. */
+    /**
+     * Adds the objects that are always audited. The undo log misses reflective writes, but the audit of the commit
+     * finds them.
+     */
     private void addAudited() {
         for (CallJournal each : locked) {
             if (each.unsaved().isAlwaysAudited() && each.object().saves() && canCommitWithOthers(each)) {
@@ -261,8 +267,9 @@ public final class UnitChanges implements ChangedObjects {
     }
 
     /**
-     * Returns the durable object that has a part, among all that had it once; null if none has it. This searches their
-     * states, and is only needed for parts that were moved, or were created by a call on another object.
+     * Returns the durable object that contains a part now, among all that once contained it; null if there is none.
+     * This searches their states, and is only needed for parts that were moved, or were created by a call on another
+     * object.
      */
     private @Nullable CallJournal onlyOwner(Object part, Keeper keeper, List<Keeper> others) {
         List<Keeper> candidates = new ArrayList<>(others);
@@ -307,7 +314,10 @@ public final class UnitChanges implements ChangedObjects {
                 + " object to the atomic method");
     }
 
-    /** Recovery would create two copies, and a change of one would no longer change the other. */
+    /**
+     * Returns the exception for a part that two objects share. Recovery would create two copies, and a change of one
+     * would no longer change the other.
+     */
     static RefusedCallException shared(AtomicUnit unit, Object part, ObjectContext one, ObjectContext other) {
         return new RefusedCallException(unit + " was rolled back: " + name(part) + " belongs to both " + one + " and "
                 + other + ", and each would have its own copy after a restart. Keep it in one of them, and its key"

@@ -78,10 +78,10 @@ final class UnlockedParts {
     /**
      * Returns whether a changed part is in the state of an object that a unit has not locked.
      *
-     * @param hasOwner whether a locked object has or owns the part, and so commits the change. The other one has then
-     *     most likely given it away, and waiting for its lock could deadlock a correct program. While a call on it
-     *     runs, it counts as not having the part; should it have it, it saves the change by itself, as after a
-     *     journaled call
+     * @param hasOwner whether a locked object contains or owns the part, and so commits the change. The unlocked object
+     *     has then most likely given the part away, and waiting for its lock could deadlock a correct program. While a
+     *     call runs on the unlocked object, it is assumed not to contain the part; if it does, it saves the change by
+     *     itself, as after a journaled call
      */
     static boolean isIn(UnsavedState state, Object part, AtomicUnit unit, boolean hasOwner) {
         if (hasOwner) {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * are of similar size, so a store has few packs, and rewrites an entry a logarithmic number of times.
  */
 final class Compaction {
-    /** If more objects have checkpoint files, those of small passive ones move into the pack. */
+    /** If more objects than this have checkpoint files, the files of small passive objects move into the pack. */
     static final int MAX_FILE_OWNERS = 1_000;
 
     private static final int SIZE_RATIO = 2;
@@ -86,7 +86,10 @@ final class Compaction {
         }
     }
 
-    /** Counts the packs above the newest one with a damaged block. That one stays as it is, for a repair. */
+    /**
+     * Counts the packs that are newer than the newest pack with a damaged block. The damaged pack is left unchanged, so
+     * that it can be repaired.
+     */
     private int intactPacks() {
         return (int) before.all().stream()
                 .takeWhile(each -> each.blockDamage() == null && !Pack.isPlaceholder(each.snapshot()))

@@ -42,7 +42,10 @@ final class CompactionPoint {
         return position < store.store().first() - 1 ? 0 : position;
     }
 
-    /** Only a live object can turn its commands into a state, and it writes large changes at less cost. */
+    /**
+     * Writes a checkpoint of an object that is costly to compact. Only a live object can turn its commands into a
+     * state, and it writes large changes more cheaply than compaction does.
+     */
     private static void checkpointIfCostly(DurableObject durable) {
         Object self = durable.object();
 

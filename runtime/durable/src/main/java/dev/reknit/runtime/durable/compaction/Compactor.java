@@ -41,7 +41,7 @@ public final class Compactor implements StoreExtension {
     private static final long DEFAULT_LOG_BYTES = 64 << 20;
     private static final long MIN_LOG_BYTES = 1 << 10;
 
-    /** Removed objects start no compaction while they take less. */
+    /** Removed objects trigger no compaction while they occupy fewer bytes than this. */
     private static final long MIN_REMOVED_BYTES = 4 << 20;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -75,7 +75,7 @@ public final class Compactor implements StoreExtension {
         return Objects.requireNonNull(store.context().extension(Compactor.class));
     }
 
-    /** Enables compaction, if the store supports it. Its atomic calls in doubt have been resolved. */
+    /** Enables compaction, if the store supports it. The store's in-doubt atomic calls have already been resolved. */
     public void start(StoreSettings settings) {
         maxLogBytes = settings.bytes("maxLogBytes", MIN_LOG_BYTES, 0);
         DirectAccess direct = store.contents().access();
@@ -169,8 +169,8 @@ public final class Compactor implements StoreExtension {
     }
 
     /**
-     * Delays a thread that is about to add to the index, if compaction has fallen behind. Within a call, it waits when
-     * that has ended, because compaction may need the call's locks.
+     * Delays a thread that is about to add to the index, if compaction has fallen behind. A thread within a call waits
+     * only after the call has ended, because compaction may need the call's locks.
      *
      * @param call the undo log of the thread's outermost call; null if there is none
      */

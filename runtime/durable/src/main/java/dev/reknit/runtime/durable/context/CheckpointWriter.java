@@ -96,8 +96,8 @@ public final class CheckpointWriter {
      * Waits uninterruptibly until a submitted task has ended, with any outcome. Returns immediately for any other
      * future.
      *
-     * @throws dev.reknit.CheckpointDeadlockException if the writer waits for this thread; the task completes once it no
-     *     longer does
+     * @throws dev.reknit.CheckpointDeadlockException if the writer is waiting for this thread; the task still completes
+     *     once that wait ends
      */
     public static void await(CompletableFuture<?> future) {
         if (future instanceof Submitted submitted) {
@@ -123,8 +123,8 @@ public final class CheckpointWriter {
     }
 
     /**
-     * Throws inside a checkpointed call. An operation that waits for the writer would deadlock there, since the writer
-     * waits for the call.
+     * Throws if called inside a checkpointed call. An operation that waits for the writer would deadlock there, since
+     * the writer waits for the call.
      */
     public static void checkOutsideCalls() {
         if (UndoLog.current() != null) {

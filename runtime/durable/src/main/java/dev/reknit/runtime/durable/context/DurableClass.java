@@ -108,7 +108,7 @@ public record DurableClass(
                 key(lookup));
     }
 
-    /** Parses the names, and adds that of the durable class, which every checkpoint contains. */
+    /** Parses the class names, and adds the name of the durable class, which every checkpoint contains. */
     private static Set<String> names(Class<?> type, String classes) {
         Set<String> names = new HashSet<>(List.of(classes.split(",")));
         names.remove("");
@@ -224,7 +224,9 @@ public record DurableClass(
                 .toList();
     }
 
-    /** Merges the pages of the present and former names into the first keys after one. */
+    /**
+     * Returns the first keys after a given key, by merging the pages of keys under the current and the former names.
+     */
     public List<String> page(@Nullable String after, int limit, Function<Identity, List<String>> keysAfter) {
         return identities(after).stream()
                 .map(keysAfter)
@@ -256,7 +258,10 @@ public record DurableClass(
         return checked(value instanceof Enum<?> constant ? constant.name() : value.toString());
     }
 
-    /** Keys are stored as UTF-8, in which an unpaired surrogate would turn into another character. */
+    /**
+     * Rejects a key with an unpaired surrogate. Keys are stored as UTF-8, in which such a surrogate would turn into
+     * another character.
+     */
     private String checked(String text) {
         boolean hasSurrogate = false;
         for (int i = 0; i < text.length(); i++) {
@@ -269,7 +274,7 @@ public record DurableClass(
         return text;
     }
 
-    /** Returns the same class in another store. */
+    /** Returns a copy of these settings with another store name. */
     public DurableClass in(String other) {
         return new DurableClass(
                 type,

@@ -68,7 +68,7 @@ public final class FailureHistory implements RecordReader {
         append(store, true, Durability.SYNC);
     }
 
-    /** Repeats that this run continues, because the log is about to be pruned. */
+    /** Records again that this run is in progress, because the log is about to be pruned. */
     public void carry(Store store) {
         append(store, true, Durability.SYNC);
     }

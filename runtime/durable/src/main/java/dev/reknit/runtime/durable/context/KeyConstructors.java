@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the constructor with which the runtime creates a durable object from its key alone. */
 public final class KeyConstructors {
-    /** The clause for messages about a class that has none. */
+    /** The clause for messages about a class that has no such constructor. */
     public static final String MISSING = "has no constructor that takes its @Key and nothing else";
 
     private KeyConstructors() {}

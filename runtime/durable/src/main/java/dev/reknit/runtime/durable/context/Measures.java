@@ -28,7 +28,7 @@ public final class Measures {
     }
 
     /**
-     * Counts a change that the journal has completely, so that the object need not be pinned. The caller holds the
+     * Counts a change that is completely in the journal, so that the object need not be pinned. The caller holds the
      * lock.
      */
     public void logged() {

@@ -23,17 +23,20 @@ public interface MovableObject extends Residence {
     @Override
     default void acquire() {}
 
-    /** Returns null unless an object is movable. */
+    /** Returns the movable view of an object; null if the object is not movable. */
     static @Nullable MovableObject of(Object object) {
         return of(InstanceLock.of(object));
     }
 
-    /** As {@link #of(Object)}, for the object with a lock. */
+    /** As {@link #of(Object)}, for the object that owns the given lock. */
     static @Nullable MovableObject of(InstanceLock lock) {
         return lock.residence() instanceof MovableObject movable ? movable : null;
     }
 
-    /** Runs a task on any object. A movable one is up to date and locked meanwhile, and is committed afterwards. */
+    /**
+     * Runs a task on an object, which need not be movable. A movable object is up to date and locked during the task,
+     * and is committed afterwards.
+     */
     static <T> T whileLocked(Object object, Supplier<T> task) {
         MovableObject movable = of(object);
         return movable == null ? task.get() : movable.locked(task);
@@ -50,13 +53,16 @@ public interface MovableObject extends Residence {
     /** Returns whether this thread is within a call on the object, or has pinned it. */
     boolean isUsedByThisThread();
 
-    /** Commits the state that the constructor gave it, unless there is a saved one; false if a call has it locked. */
+    /**
+     * Commits the object's constructed state, unless a state is already saved. Returns false if a call has the object
+     * locked.
+     */
     boolean trySaveConstructed();
 
     /**
-     * Returns its part in the commit of the unit that has locked it.
+     * Returns the object's participant in the commit of the unit that has locked the object.
      *
-     * @param journal writes the changes to the object's journal, which is only in memory until then
+     * @param journal writes the changes to the object's journal, which is only in memory until the commit
      */
     Participant participant(StagedParticipant journal);
 

@@ -203,7 +203,7 @@ public final class ObjectContext {
         journal.close("its saved state could not be recovered: " + failure.getMessage());
     }
 
-    /** Suspends the object for a reason, or resumes it for null. */
+    /** Suspends the object for the given reason, or resumes the object if the reason is null. */
     public synchronized void setInDoubt(@Nullable String why) {
         if (state == (why == null ? ObjectState.IN_DOUBT : ObjectState.READY)) {
             state = why == null ? ObjectState.READY : ObjectState.IN_DOUBT;
@@ -212,7 +212,10 @@ public final class ObjectContext {
         }
     }
 
-    /** Rejects all changes for a reason, or accepts them again for null. Takes the lock, so a running call ends first. */
+    /**
+     * Rejects all changes for the given reason, or accepts changes again if the reason is null. Takes the lock, so a
+     * running call ends first.
+     */
     public void fence(@Nullable String why) {
         lock.refuse(why);
         if (why != null) {
@@ -244,7 +247,10 @@ public final class ObjectContext {
         close(why);
     }
 
-    /** A store may be closed while the object is being recovered, so a late transition is ignored. */
+    /**
+     * Advances the state. A transition to an earlier state is ignored, since a store may be closed while the object is
+     * being recovered.
+     */
     private synchronized void moveTo(ObjectState next) {
         if (next.compareTo(state) > 0) {
             state = next;
@@ -306,7 +312,7 @@ public final class ObjectContext {
 
     // ---- extensions
 
-    /** Adds an extension. They are notified in the order in which they were added. */
+    /** Adds an extension. Extensions are notified in the order in which they were added. */
     public void extend(ObjectExtension extension) {
         extensions = Stream.concat(extensions.stream(), Stream.of(extension)).toList();
     }
@@ -315,10 +321,12 @@ public final class ObjectContext {
         return extensions;
     }
 
-    /** Returns the extension of a class, or null. */
+    /** Returns the extension that is an instance of the given class, or null. */
     public <T> @Nullable T extension(Class<T> kind) {
         List<ObjectExtension> all = extensions;
-        for (int i = 0; i < all.size(); i++) { // Calls use it, so it allocates no iterator.
+        for (int i = 0;
+                i < all.size();
+                i++) { // Every call uses this method, so an indexed loop avoids allocating an iterator.
             if (kind.isInstance(all.get(i))) {
                 return kind.cast(all.get(i));
             }

@@ -6,28 +6,28 @@ package dev.reknit.runtime.durable.context;
  */
 public interface ObjectExtension {
     /**
-     * The object has its stored state, and accepts calls. The caller holds its lock.
+     * Called when the object has been recovered, and accepts calls. The caller holds its lock.
      *
-     * @param foundAny whether the store had a state of it
+     * @param foundAny whether the store had a state of the object
      */
     default void recovered(boolean foundAny) {}
 
-    /** The constructor is about to return. */
+    /** Called when the object's constructor is about to return. */
     default void constructorReturned() {}
 
-    /** The factory that the runtime called to construct the object has returned. */
+    /** Called when the factory that the runtime used to construct the object has returned. */
     default void factoryReturned() {}
 
-    /** A checkpoint file was written, other than at shutdown. Called by the checkpoint writer. */
+    /** Called by the checkpoint writer after a checkpoint file was written, except at shutdown. */
     default void checkpointed() {}
 
-    /** The object has left {@link ObjectState#IN_DOUBT}. The caller holds its lock. */
+    /** Called when the object has left {@link ObjectState#IN_DOUBT}. The caller holds its lock. */
     default void resumed() {}
 
-    /** The object is about to be released, and still accepts calls. May block. */
+    /** Called when the object is about to be released, and still accepts calls. May block. */
     default void releasing() {}
 
-    /** The object was {@link ObjectState#READY}, and has been released. */
+    /** Called when an object that was {@link ObjectState#READY} has been released. */
     default void released() {}
 
     /** Returns whether the next call reloads the object although its context is closed. */

@@ -38,7 +38,7 @@ public final class StoreContext {
     private volatile boolean closed;
 
     /**
-     * The meters and one-time reports of a configured store. All objects of a shared store have the same.
+     * The meters and one-time reports of a configured store. All objects of a shared store use the same instance.
      *
      * @param subjects the subjects that were reported
      * @param reflected see {@link StoreContext#reflected}
@@ -115,7 +115,7 @@ public final class StoreContext {
 
     // ---- state
 
-    /** Returns whether the JVM exits, so that every change has to be saved at once. */
+    /** Returns whether the JVM is exiting, so that every change has to be saved at once. */
     public boolean isEnding() {
         return ending;
     }
@@ -151,7 +151,7 @@ public final class StoreContext {
         contents.forEachDamagedPack((pack, damage) -> reportOnce(pack, StoreCode.PACK_BLOCK_DAMAGED, this, damage));
     }
 
-    /** Returns whether a subject comes up for the first time. */
+    /** Records a subject of a one-time report, and returns whether this is its first occurrence. */
     public boolean isFirst(Object subject) {
         return monitoring.subjects().add(subject);
     }
@@ -175,7 +175,7 @@ public final class StoreContext {
 
     // ---- extensions
 
-    /** Adds an extension. They are notified in the order in which they were added. */
+    /** Adds an extension. Extensions are notified in the order in which they were added. */
     public synchronized void extend(StoreExtension extension) {
         extensions = Stream.concat(extensions.stream(), Stream.of(extension)).toList();
     }
@@ -184,7 +184,7 @@ public final class StoreContext {
         return extensions;
     }
 
-    /** Returns the extension of a class, or null. */
+    /** Returns the extension that is an instance of the given class, or null. */
     public <T> @Nullable T extension(Class<T> kind) {
         return extensions.stream()
                 .filter(kind::isInstance)

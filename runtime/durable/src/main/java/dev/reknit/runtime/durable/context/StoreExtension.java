@@ -16,36 +16,44 @@ public interface StoreExtension {
     }
 
     /**
-     * This thread is about to add an entry to the index. May delay the thread.
+     * Called when the current thread is about to add an entry to the index. May delay the thread.
      *
      * @param call the undo log of the thread's outermost call; null if there is none
      */
     default void beforeIndexGrows(@Nullable UndoLog call) {}
 
-    /** A checkpoint file was added to the index. Called by the checkpoint writer, as are the next three methods. */
+    /**
+     * Called after a checkpoint file was added to the index. The checkpoint writer calls this method and the next two.
+     */
     default void checkpointed() {}
 
-    /** Checkpoint files have replaced the journal before a position, which is about to be pruned. */
+    /**
+     * Called when the journal is about to be pruned up to a position, because checkpoint files have replaced the
+     * earlier records.
+     */
     default void pruning(long before) {}
 
-    /** Checkpoint files are about to be deleted that may be the only ones which account for the pruned journal. */
+    /**
+     * Called before the deletion of checkpoint files that may be the only files that account for the pruned part of the
+     * journal.
+     */
     default void removingFiles() {}
 
-    /** An object is about to be removed by a tombstone. Called by any thread. */
+    /** Called when an object is about to be removed by a tombstone. May be called by any thread. */
     default void removing(Identity identity) {}
 
-    /** A tombstone is durable. Called by any thread. */
+    /** Called when a tombstone has become durable. May be called by any thread. */
     default void removed() {}
 
     /** Erases every trace of deleted objects from the extension's own files in the store. */
     default void erase(Set<Identity> identities) {}
 
-    /** The last checkpoints are about to be written, because the store is being closed or the JVM exits. */
+    /** Called before the last checkpoints are written, when the store is being closed or the JVM is exiting. */
     default void stopping() {}
 
-    /** The JVM exits, and the last checkpoints are durable. */
+    /** Called when the JVM is exiting, and the last checkpoints are durable. */
     default void exited() {}
 
-    /** The last checkpoints are written, and the underlying store is about to be closed. */
+    /** Called when the last checkpoints have been written, and the underlying store is about to be closed. */
     default void closed() {}
 }

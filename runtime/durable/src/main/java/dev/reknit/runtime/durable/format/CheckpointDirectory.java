@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CheckpointDirectory {
 
-    /** Old entries may hold back this many journal records, plus one for each object. */
+    /** Old entries may keep this many journal records from being pruned, plus one for each object. */
     private static final int SLACK = 16;
 
     private static final int LONGEST_RECORD = 64 << 10;
@@ -103,8 +103,9 @@ public final class CheckpointDirectory {
     /**
      * Appends one record with the tombstones of some objects.
      *
-     * @param objects with the numbers that they have in the log
-     * @param erases whether their bytes have to be erased, which a crash leaves to the next opening
+     * @param objects the objects, each with the numbers that it has in the log
+     * @param erases whether the bytes of the objects must be erased; after a crash, the erasure is done when the store
+     *     is next opened
      * @return the position of the record, which may not be durable yet
      */
     public synchronized long giveUp(Store store, Map<Identity, Set<Long>> objects, boolean erases) {
@@ -127,7 +128,7 @@ public final class CheckpointDirectory {
         entries.remove(identity, entry);
     }
 
-    /** Appends all entries again, if one is before a position where the log is about to be pruned. */
+    /** Appends all entries again, if any entry precedes the position up to which the log is about to be pruned. */
     public synchronized void carryPast(Store store, long position) {
         if (from < position && !entries.isEmpty()) {
             carry(store);
@@ -236,7 +237,7 @@ public final class CheckpointDirectory {
     }
 
     /**
-     * Appends the entries again if old ones would hold back much of the journal.
+     * Appends the entries again if old entries would keep much of the journal from being pruned.
      *
      * @param needed the first position that is needed for other reasons
      * @return the first position that is needed

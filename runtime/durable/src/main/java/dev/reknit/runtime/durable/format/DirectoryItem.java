@@ -42,7 +42,7 @@ public record DirectoryItem(
         return items;
     }
 
-    /** Returns the data of a record without some items; null if it has none of them. */
+    /** Returns the data of a record without the items to drop; null if the record has no such item. */
     public static @Nullable ByteBuffer without(JournalRecord.Directory record, Predicate<DirectoryItem> isDropped) {
         ByteBuffer from = record.data().duplicate();
         ByteBuffer rest = ByteBuffer.allocate(from.remaining());
@@ -55,12 +55,14 @@ public record DirectoryItem(
         return rest.hasRemaining() ? rest.flip() : null;
     }
 
-    /** Returns whether the object was removed or erased. Other tombstones let it start again, as for a restore. */
+    /**
+     * Returns whether the object was removed or erased. Other tombstones let the object start afresh, as in a restore.
+     */
     public boolean isRemoval() {
         return numbers != null;
     }
 
-    /** Returns whether the item only lists checkpoint files, or that there are some. */
+    /** Returns whether the item does nothing but list checkpoint files, or state that such files exist. */
     public boolean listsFiles() {
         return entry != null
                 && (!entry.checkpoints().isEmpty() || entry.formerNames().isEmpty());

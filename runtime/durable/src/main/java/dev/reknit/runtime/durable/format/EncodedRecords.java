@@ -19,7 +19,10 @@ public final class EncodedRecords implements RecordSink {
     private final List<Integer> types = new ArrayList<>();
     private final List<byte[]> records = new ArrayList<>();
 
-    /** Holds the only record, in place of the lists, if that is a short one of objects. Null until they are reused. */
+    /**
+     * Holds the record in place of the lists, if there is only one, and it is a short record of objects. Null until
+     * this instance is reused.
+     */
     private @Nullable List<byte[]> buffer;
 
     private int buffered;
@@ -71,7 +74,7 @@ public final class EncodedRecords implements RecordSink {
         return sum;
     }
 
-    /** Returns their length as the chunks of a redo record. */
+    /** Returns the length of the records when they are written as the chunks of a redo record. */
     public long chunkBytes() {
         long sum = buffered == 0 ? 0 : CommitRecord.chunkBytes(buffered);
         for (int i = 0; i < records.size(); i++) {

@@ -135,7 +135,7 @@ public final class FormerNameResolver {
         return entry;
     }
 
-    /** Returns the object that continues from one; null if there is none. */
+    /** Returns the identity that continues the given former identity; null if there is none. */
     public synchronized @Nullable Identity successor(Identity former) {
         return successors.get(former);
     }

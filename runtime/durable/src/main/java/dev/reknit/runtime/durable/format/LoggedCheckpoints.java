@@ -111,7 +111,7 @@ public final class LoggedCheckpoints implements RecordReader {
         }
     }
 
-    /** Moves on to a record; returns false if the state that it builds on is damaged or missing. */
+    /** Advances to a record. Returns false if the state that the record builds on is damaged or missing. */
     private boolean advance(long at, long base, boolean isCommit) {
         RecoveryRule.Step step = RecoveryRule.Step.of(base, position);
         if (step == RecoveryRule.Step.REPLACE) {

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A state or a change of one object in the journal: a section of a commit, or a checkpoint in several parts.
  *
- * @param position of the commit, or of the last part
- * @param base the position of the state that it applies to; 0 if it is a whole state
+ * @param position the position of the commit, or of the checkpoint's last part
+ * @param base the position of the state that the change applies to; 0 for a whole state
  * @param root the number of the object in its graph
- * @param hash of the calls that the object has logged as commands
- * @param records passes on the encoded objects, each record in an array of its own
+ * @param hash the hash of the calls that the object has logged as commands
+ * @param records passes the encoded objects to a receiver, each record in an array of its own
  */
 public record LoggedState(
         long position, long object, long base, long root, long hash, Consumer<EncodedRecords.Taker> records) {
@@ -50,7 +50,8 @@ public record LoggedState(
         }
 
         /**
-         * Adds the next part. Returns the checkpoint that it completes; null if more follows, or its start is pruned.
+         * Adds the next part. Returns the checkpoint that the part completes; null if more parts follow, or the start
+         * of the checkpoint was pruned.
          */
         public @Nullable LoggedState add(JournalRecord.CheckpointPart record) {
             LoggedPart part = record.part();

@@ -12,12 +12,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A checkpoint that the journal records, but that is absent or unrecognizable. No crash explains that: a checkpoint is
- * recorded only after it is durable, and deleted only after a newer one is.
+ * A checkpoint that the journal records, but that is absent or unrecognizable. A crash cannot cause this: a checkpoint
+ * is recorded only after it is durable, and deleted only after a newer one is durable.
  *
- * @param owner its object
- * @param number its number
- * @param newest the number of the checkpoint that builds on it, or its own
+ * @param owner the object of the checkpoint
+ * @param number the number of the missing checkpoint
+ * @param newest the number of the checkpoint that builds on the missing one, or else {@code number}
  */
 public record MissingCheckpoint(Identity owner, long number, long newest) {
     /** Describes this loss as a flaw of a file. */

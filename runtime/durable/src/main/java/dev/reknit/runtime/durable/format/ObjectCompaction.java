@@ -46,9 +46,9 @@ public final class ObjectCompaction {
     private GraphMerge merge = new GraphMerge();
 
     /**
-     * Prepares it.
+     * Prepares the compaction of one object.
      *
-     * @param until the last position to compact. Atomic calls that are undecided up to there have failed
+     * @param until the last position to compact. Atomic calls that are still undecided at that position have failed
      * @param isPassive whether every later record comes from an object that has loaded the state as of that position
      */
     public ObjectCompaction(Identity identity, ObjectSource source, long until, boolean isPassive) {
@@ -62,7 +62,7 @@ public final class ObjectCompaction {
         this.millis = previous == null ? 0 : previous.millis();
     }
 
-    /** Passes over damaged files, as recovery does, so that the records which replace them are not discarded. */
+    /** Skips damaged files, as recovery does, so that the records which replace them are not discarded. */
     public ObjectCompaction fromIntactFiles() {
         long floor = previous == null ? 0 : previous.floor();
         base = source.base(files -> files.get(files.size() - 1).position() <= floor || source.isIntact(files));

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that a store has of one object. Recovery and compaction both read it from here. Not thread-safe. */
+/**
+ * All data that a store holds for one object. Recovery and compaction both read the data through this class. Not
+ * thread-safe.
+ */
 public final class ObjectSource implements RecordSource {
     private final StoreIndex index;
     private final Identity identity;
@@ -55,22 +58,24 @@ public final class ObjectSource implements RecordSource {
         return files;
     }
 
-    /** Returns the base of its newest state, without checking that the files are intact. */
+    /** Returns the base of the object's newest state, without checking that the files are intact. */
     public RecoveryRule.Base base() {
         return base(any -> true);
     }
 
-    /** Returns the base of its newest state; {@code isReadable} is as in {@link RecoveryRule#base}. */
+    /** Returns the base of the object's newest state; {@code isReadable} is as in {@link RecoveryRule#base}. */
     public RecoveryRule.Base base(Predicate<List<StoredCheckpoint>> isReadable) {
         return RecoveryRule.base(files, packed, file -> logged == null || logged.isTrueAt(file.position()), isReadable);
     }
 
-    /** Returns whether it can be recovered from a base. */
+    /** Returns whether the object can be recovered from a base. */
     public boolean isRecoverableFrom(RecoveryRule.Base base) {
         return base.isSufficient(this::journalHasCreation);
     }
 
-    /** Also true for an object that was never saved. */
+    /**
+     * Returns whether the journal reaches back to the object's creation. Also true for an object that was never saved.
+     */
     private boolean journalHasCreation() {
         CheckpointDirectory.Entry entry = index.resolver().entry(identity);
         if (logged == null) {
@@ -89,7 +94,7 @@ public final class ObjectSource implements RecordSource {
         }
     }
 
-    /** Passes on the state in a base. */
+    /** Passes the records of the state in a base to a receiver. */
     public void read(RecoveryRule.Base base, EncodedRecords.Taker to) {
         base.files().forEach(each -> read(each, to));
         PackedObject.Image image = base.image();
@@ -98,7 +103,7 @@ public final class ObjectSource implements RecordSource {
         }
     }
 
-    /** Passes on the state in one file. */
+    /** Passes the records of the state in one file to a receiver. */
     public void read(StoredCheckpoint file, EncodedRecords.Taker to) {
         index.store().readSnapshot(file.snapshot(), (record, type, data) -> {
             if (record > 1) {
@@ -113,7 +118,7 @@ public final class ObjectSource implements RecordSource {
         return packed;
     }
 
-    /** Returns its number in the log; 0 if it was never declared. */
+    /** Returns the object's number in the log; 0 if the object was never declared. */
     public long number() {
         return number;
     }

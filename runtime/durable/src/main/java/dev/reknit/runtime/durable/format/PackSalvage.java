@@ -21,12 +21,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces damaged or missing packs by one pack with all that is intact. Writing it is the only step, so a crash
- * changes nothing. For one thread, on a store that nobody writes to.
+ * Replaces damaged or missing packs with one pack that contains all intact data. Writing that pack is the only step, so
+ * a crash changes nothing. Used by one thread, on a store that is not being written to.
  *
- * <p>An unreadable block may have had a newer state of an object, or its tombstone. The {@link TombstoneCopy} supplies the
- * tombstones. Other entries of older packs in its range may be outdated, and are kept or dropped as the caller says. If
- * only files or log records are left of such an object, it gets an entry without a state, which recovery refuses.
+ * <p>An unreadable block may have held a newer state of an object, or its tombstone. The {@link TombstoneCopy} supplies
+ * the tombstones. Other entries of older packs in the block's key range may be outdated, and are kept or dropped as the
+ * caller specifies. If only files or log records are left of such an object, it gets an entry without a state, which
+ * recovery rejects.
  */
 public final class PackSalvage {
     private final StoreIndex index;
@@ -117,7 +118,7 @@ public final class PackSalvage {
                 .toList();
     }
 
-    /** Returns about how many entries are in those ranges. */
+    /** Returns the approximate number of entries in the lost key ranges. */
     public long lostEntries() {
         return layers.stream()
                 .filter(each -> each != tombstones)
@@ -125,7 +126,7 @@ public final class PackSalvage {
                 .sum();
     }
 
-    /** Passes on the objects of which data is left, but perhaps not the newest state. */
+    /** Passes to a consumer each object that still has data, but whose newest state may be lost. */
     public void forEachUncertain(Consumer<Identity> to) {
         merge(entry -> {}, to);
     }

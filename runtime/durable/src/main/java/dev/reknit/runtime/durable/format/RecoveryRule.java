@@ -66,7 +66,10 @@ public final class RecoveryRule {
             return file != null ? file.header().hash() : image != null ? image.hash() : 0;
         }
 
-        /** Returns whether the object can be recovered from here; the argument counts only without a file or entry. */
+        /**
+         * Returns whether the object can be recovered from this base. {@code journalHasCreation} is consulted only if
+         * there is neither a file nor a pack entry.
+         */
         public boolean isSufficient(BooleanSupplier journalHasCreation) {
             return !files.isEmpty() || (packed != null ? packed.isSelfContained() : journalHasCreation.getAsBoolean());
         }
@@ -95,7 +98,9 @@ public final class RecoveryRule {
         return new Base(List.of(), packed);
     }
 
-    /** Returns the full checkpoint that a file builds on, the increments between, and the file; null if one is missing. */
+    /**
+     * Returns the full checkpoint that a file builds on, the increments between, and the file; null if one is missing.
+     */
     public static @Nullable List<StoredCheckpoint> chain(List<StoredCheckpoint> newestFirst, StoredCheckpoint last) {
         List<StoredCheckpoint> chain = new ArrayList<>(List.of(last));
         long base = last.header().base();

@@ -35,8 +35,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a store has each object: in checkpoint files, in packs, and in the log after the packs. Building it changes
- * nothing in the store, and does no work for objects that are only in packs. Thread-safe once it is built.
+ * Records where a store keeps each object: in checkpoint files, in packs, and in the log after the packs. Building the
+ * index changes nothing in the store, and does no work for objects that are only in packs. Thread-safe once it is
+ * built.
  */
 public final class StoreIndex {
     private final Store store;
@@ -183,7 +184,7 @@ public final class StoreIndex {
         return source(identity, packs, packs::entry, access == null ? null : access.log());
     }
 
-    /** The same, with other readers of the packs and the log. */
+    /** Returns the sources of an object's state, using the given readers of the packs and the log. */
     public ObjectSource source(
             Identity identity,
             Packs packs,
@@ -200,7 +201,8 @@ public final class StoreIndex {
     }
 
     /**
-     * Returns the first saved objects after one, in order, up to the first that is not wanted. Skips damaged blocks.
+     * Returns the saved objects that follow {@code previous}, in order, stopping at the limit or at the first object
+     * that is not wanted. Skips damaged blocks.
      */
     public List<Identity> after(Identity previous, int limit, Predicate<Identity> wanted) {
         try (PackLeases.Lease lease = leases.acquire()) {
@@ -225,14 +227,17 @@ public final class StoreIndex {
         }
     }
 
-    /** Returns the keys of the first saved objects of the same name after one. */
+    /** Returns the keys of the first saved objects that follow {@code previous} and have the same name. */
     public List<String> keysAfter(Identity previous, int limit) {
         return after(previous, limit, each -> each.name().equals(previous.name())).stream()
                 .map(each -> Objects.requireNonNull(each.key()))
                 .toList();
     }
 
-    /** Returns the keys of the first objects of the same name after one that may have pending outbox messages. */
+    /**
+     * Returns the keys of the first objects that follow {@code previous}, have the same name, and may have pending
+     * outbox messages.
+     */
     public List<String> withMessages(Identity previous, int limit) {
         try (PackLeases.Lease lease = leases.acquire()) {
             NavigableSet<Identity> found = outsidePacks(previous, limit);
@@ -293,7 +298,10 @@ public final class StoreIndex {
         }
     }
 
-    /** Opens a new pack. If that fails, it is discarded: the next start would use it, but an erasure would miss it. */
+    /**
+     * Opens a new pack. If that fails, the pack is discarded: otherwise the next start would use it, but an erasure
+     * would miss it.
+     */
     public Pack open(Snapshot written) {
         try {
             return new Pack(Objects.requireNonNull(access), written);
@@ -303,7 +311,7 @@ public final class StoreIndex {
         }
     }
 
-    /** Has some checkpoint files deleted by {@link #deleteObsolete}. */
+    /** Marks checkpoint files for deletion by {@link #deleteObsolete}. */
     public void discard(List<StoredCheckpoint> checkpoints) {
         checkpoints.forEach(each -> obsolete.add(each.snapshot()));
     }

@@ -49,7 +49,10 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
         return of(state, moment, keys);
     }
 
-    /** Finds the files that a store's own journal continues. Returns null if a part of the journal is in neither. */
+    /**
+     * Finds the backed-up files that a store's own journal continues. Returns null if a part of the journal is in
+     * neither the backups nor the store.
+     */
     public static @Nullable Archive before(
             Store store, BackupRepository backups, String source, Moment moment, @Nullable KeyProvider keys)
             throws IOException {
@@ -121,8 +124,8 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
     }
 
     /**
-     * Returns the timeline of these files, and of a store that continues them unless that is null. {@code only} is as
-     * in {@link Timeline}.
+     * Returns the timeline of these files, followed by that of the store {@code following} if it is not null.
+     * {@code only} is as in {@link Timeline}.
      */
     public Timeline timeline(@Nullable Store following, @Nullable Identity only) throws IOException {
         return new Timeline(

@@ -31,7 +31,7 @@ final class BasePacks {
         this.cursor = new PackCursor(packs.all());
     }
 
-    /** Returns the position up to which they replace the journal. */
+    /** Returns the position up to which the packs replace the journal. */
     long position() {
         return packs.position();
     }

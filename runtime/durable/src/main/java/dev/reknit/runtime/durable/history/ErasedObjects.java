@@ -39,7 +39,7 @@ public final class ErasedObjects {
     private ErasedObjects() {}
 
     /**
-     * Erases all that the files have of such objects.
+     * Erases all data of the erased objects from the files in a folder.
      *
      * @return the position of the last erasure that cannot be repeated, since its object had no number; 0 for none
      */

@@ -56,11 +56,11 @@ public final class ObjectHistory {
     /**
      * The parts of a state: a base, then logged states, then the commands after a position.
      *
-     * @param position of the last of the logged states, or of the base
-     * @param last the last position that counts
-     * @param isKnown false if a checkpoint is missing that the state needs
-     * @param isCertain false if one is missing that may have had changes besides journaled calls
-     * @param exists whether anything had been saved of the object
+     * @param position the position of the last logged state, or of the base
+     * @param last the last position to include
+     * @param isKnown false if a checkpoint that the state needs is missing
+     * @param isCertain false if a missing checkpoint may have contained changes other than those of journaled calls
+     * @param exists whether any state of the object had been saved
      */
     public record Recipe(
             ObjectHistory object,
@@ -115,7 +115,7 @@ public final class ObjectHistory {
         firstCalls.putIfAbsent(number, position);
     }
 
-    /** Returns whether the journal has commands of it. */
+    /** Returns whether the journal contains commands of the object. */
     boolean hasCalls() {
         return !firstCalls.isEmpty();
     }
@@ -195,7 +195,7 @@ public final class ObjectHistory {
         return ends.higher(position) != null;
     }
 
-    /** Returns the position of its last tombstone up to a position; 0 if there is none. */
+    /** Returns the position of the object's last tombstone up to a position; 0 if there is none. */
     long beginning(long last) {
         return Objects.requireNonNullElse(ends.floor(last), 0L);
     }
@@ -222,10 +222,10 @@ public final class ObjectHistory {
     }
 
     /**
-     * Finds its state from files and the log alone.
+     * Returns the recipe for the object's state from files and the log alone.
      *
-     * @param logFrom where the log begins
-     * @param compacted the log may lack records of this object up to this position, even after one of its files
+     * @param logFrom the position at which the log begins
+     * @param compacted the position up to which the log may lack records of this object, even after one of its files
      */
     Recipe fromLog(long last, Predicate<Snapshot> counts, long logFrom, long compacted) {
         long from = beginning(last);

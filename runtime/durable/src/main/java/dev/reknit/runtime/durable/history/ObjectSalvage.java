@@ -17,13 +17,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings each object of a store that has lost files or records to the last state that the remains prove. Objects that
- * miss nothing are not touched. For one use, on a store whose remaining files are intact and that no application has
- * open. It is not atomic, so the caller stages it.
+ * Restores each object of a store that has lost files or records to the last state that the remaining data proves.
+ * Objects that have lost nothing are not touched. For one use, on a store whose remaining files are intact and that no
+ * application has open. The salvage is not atomic, so the caller stages it.
  *
- * <p>An object's history breaks where a commit builds on a missing state, or where the hash of its commands jumps across
- * lost records. It is rewritten with its state before that. A transaction after the break cannot be kept for it, so its
- * partners are rolled back to before that transaction too, transitively.
+ * <p>An object's history breaks where a commit builds on a missing state, or where the hash of its commands jumps
+ * across lost records. The object is rewritten with its state before the break. A transaction after the break cannot be
+ * kept for that object, so the other objects of the transaction are also rolled back to before it, transitively.
  */
 public final class ObjectSalvage {
     private static final int BATCH = 200;
@@ -40,15 +40,15 @@ public final class ObjectSalvage {
     /** The states to write, by object; null for an object of which nothing usable is left. */
     private final Map<Identity, ObjectHistory.@Nullable Recipe> rewritten = new TreeMap<>(Identity.ORDER);
 
-    /** The objects that miss lost records, with the last position that counts for them. */
+    /** The objects that are affected by lost records, each with the last position that is still valid for it. */
     private final Map<ObjectHistory, Long> cuts = new HashMap<>();
 
     private final NavigableMap<Identity, String> losses = new TreeMap<>(Identity.ORDER);
 
     /**
-     * The result.
+     * The result of a salvage.
      *
-     * @param losses for each object that continues from an older state, what it has lost, as the end of a sentence
+     * @param losses describes the loss of each object that continues from an older state, as the end of a sentence
      * @param lost the objects of which nothing usable is left. The caller removes them
      */
     public record Result(NavigableMap<Identity, String> losses, List<Identity> lost) {}

@@ -42,7 +42,7 @@ public final class PastState {
         }
     }
 
-    /** Takes a record of one of the files, which are read oldest first. */
+    /** Reads a record of one of the checkpoint files. The files are read oldest first. */
     void readFile(long number, int type, ByteBuffer data) {
         if (number == 1) {
             header = CheckpointHeader.read(data);
@@ -51,7 +51,7 @@ public final class PastState {
         }
     }
 
-    /** Takes the records that its pack carries, which follow the files and precede the journal. */
+    /** Reads the records that the object's pack entry carries. They follow the files and precede the journal. */
     void readCarried() {
         PackedObject packed = recipe.base().packed();
         if (packed != null) {
@@ -66,13 +66,13 @@ public final class PastState {
         }
     }
 
-    /** Returns false for a position of the journal that its pack replaces. */
+    /** Returns whether the journal record at a position is needed; false if the object's pack entry replaces it. */
     boolean needsLogAt(long position) {
         PackedObject packed = recipe.base().packed();
         return packed == null || position > packed.last();
     }
 
-    /** Takes a record of the object other than a commit, if the state includes it. */
+    /** Reads a record of the object other than a commit, if the state includes the record. */
     void readLog(JournalRecord record, int type, ByteBuffer data) {
         long position = record.position();
         if (!(record instanceof JournalRecord.CheckpointPart part)) {
@@ -87,7 +87,7 @@ public final class PastState {
         }
     }
 
-    /** Takes the object's section of a commit, if the state includes it. */
+    /** Reads the object's section of a commit, if the state includes the commit. */
     void readCommit(long position, CommitRecord.Section section) {
         if (!ahead.isEmpty() && position == ahead.element().first()) {
             apply(LoggedState.of(position, section));
@@ -118,29 +118,29 @@ public final class PastState {
         return recipe.object();
     }
 
-    /** Returns whether it has neither values nor calls. */
+    /** Returns whether this state has neither values nor calls. */
     boolean isEmpty() {
         return header == null && commands.stream().noneMatch(each -> RecordType.isCall(each.type()));
     }
 
-    /** Returns null if the commands start from the constructed state. */
+    /** Returns the checkpoint header; null if the commands start from the constructed state. */
     public @Nullable CheckpointHeader header() {
         return header;
     }
 
-    /** Passes on the records of its objects, each in an array of its own. */
+    /** Passes the records of this state's objects to a receiver, each in an array of its own. */
     public void values(EncodedRecords.Taker to) {
         values.forEach(each -> to.take(each.type(), each.bytes().clone()));
     }
 
-    /** Counts the values that are calls, which a cluster had logged after the state. */
+    /** Counts the value records that hold calls which a cluster had logged after the state. */
     public long clusterCalls() {
         return values.stream()
                 .filter(each -> each.type() == EncodedRecords.CLUSTER_CALL)
                 .count();
     }
 
-    /** Passes on the declarations, calls and aborts after the values. */
+    /** Passes the declarations, calls and aborts that follow the values to a reader. */
     public void calls(RecordReader to) {
         commands.forEach(
                 each -> to.read(each.position(), each.type(), each.data().duplicate()));

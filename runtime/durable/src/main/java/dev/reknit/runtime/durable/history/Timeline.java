@@ -41,12 +41,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An index of a store's history relative to one point in time: the states of its objects then, and the transactions
- * since. The files may come from several locations whose journals follow each other, such as backups and the store
- * itself. Reads the journal once, and keeps only positions. Not thread-safe.
+ * An index of a store's history relative to one point in time: the states of its objects at that time, and the
+ * transactions since. The files may come from several locations whose journals follow each other, such as backups and
+ * the store itself. Reads the journal once, and keeps only positions. Not thread-safe.
  *
- * <p>It starts from the packs of the backup before that time, or else from those of the store. Their entries are read
- * on demand, so objects that are only in packs take no memory.
+ * <p>The timeline starts from the packs of the backup before that time, or else from the packs of the store. Pack
+ * entries are read on demand, so objects that are only in packs take no memory.
  *
  * <p>Rolling an object back also undoes the transactions that it has taken part in since. Each partner is therefore
  * rolled back to just before the first such transaction, which undoes its own later transactions in turn. The result is
@@ -63,7 +63,7 @@ public final class Timeline {
     /** The journal is complete from this position on. */
     private final long logFrom;
 
-    /** The positions of the tombstones of erased objects, by the numbers that those had. */
+    /** The positions of the tombstones of erased objects, keyed by the former numbers of the objects. */
     private final Map<Long, Long> erasures = new HashMap<>();
 
     private final Map<Identity, ObjectHistory> byName = new LinkedHashMap<>();
@@ -121,7 +121,10 @@ public final class Timeline {
         });
     }
 
-    /** Returns the records that damage has destroyed: the last position of each range, by its first. */
+    /**
+     * Returns the ranges of records that damage has destroyed, as a map from the first position of each range to the
+     * last.
+     */
     public NavigableMap<Long, Long> lostRecords() {
         NavigableMap<Long, Long> lost = new TreeMap<>();
         long next = 0;
@@ -145,12 +148,15 @@ public final class Timeline {
         return range == null ? 0 : Math.min(position, range.getValue());
     }
 
-    /** Returns the position up to which the packs that it starts from replace the journal. */
+    /** Returns the position up to which the timeline's initial packs replace the journal. */
     public long packedUpTo() {
         return packs.position();
     }
 
-    /** Returns the positions of the tombstones of erased objects, by their numbers; 0 stands for those without one. */
+    /**
+     * Returns the positions of the tombstones of erased objects, keyed by object number. The key 0 represents objects
+     * without a number.
+     */
     public Map<Long, Long> erasures() {
         return erasures;
     }
@@ -176,7 +182,9 @@ public final class Timeline {
         }
     }
 
-    /** Commands are only counted: they are read once it is known which are needed. */
+    /**
+     * Indexes a record. Commands are only counted here; they are read later, once it is known which of them are needed.
+     */
     private void note(JournalRecord record) {
         long position = record.position();
         if (record instanceof JournalRecord.Commit redo) {
@@ -301,7 +309,10 @@ public final class Timeline {
         return last;
     }
 
-    /** Returns the objects that the log or a file names, also those of later moments, in order. */
+    /**
+     * Returns, in order, the objects that the log or a file names, including objects that appear only after the point
+     * in time.
+     */
     public List<ObjectHistory> objects() {
         return byName.values().stream()
                 .distinct()
@@ -309,7 +320,10 @@ public final class Timeline {
                 .toList();
     }
 
-    /** Returns those objects, and then, lazily, the other ones in intact blocks of packs that meet a condition. */
+    /**
+     * Returns the identities of the objects that the log or a file names, followed lazily by those of the other objects
+     * in intact pack blocks that meet a condition.
+     */
     public Stream<Identity> identities(Predicate<PackedObject> condition) {
         return Stream.concat(
                 objects().stream().map(ObjectHistory::identity),
@@ -378,7 +392,10 @@ public final class Timeline {
                         : !snapshot.created().isAfter(moment.time()));
     }
 
-    /** Returns a timeline of all objects if one has shared an atomic call since the moment; otherwise this one. */
+    /**
+     * Returns a timeline of all objects if the given object has shared an atomic call with another since the point in
+     * time; otherwise returns this timeline.
+     */
     public Timeline includingPartnersOf(Identity identity) {
         Set<Long> numbers = of(identity).object().numbers();
         boolean[] any = {false};
@@ -428,7 +445,10 @@ public final class Timeline {
         return List.copyOf(going.values());
     }
 
-    /** Passes on the objects that each committed transaction has changed together, with its position, in order. */
+    /**
+     * Passes the position of each committed transaction, and the objects that it changed together, to a consumer, in
+     * journal order.
+     */
     void forEachTransaction(long after, BiConsumer<Long, List<ObjectHistory>> to) {
         read(after + 1, record -> {
             UnitRecord unit = unit(record);
@@ -450,7 +470,10 @@ public final class Timeline {
                 .map(each -> object(each.identity(), number));
     }
 
-    /** Returns the objects that a record has changed together; null if it binds none. */
+    /**
+     * Returns the unit of the objects that a record has changed together; null if the record does not bind objects
+     * together.
+     */
     private static @Nullable UnitRecord unit(JournalRecord record) {
         if (!(record instanceof JournalRecord.Commit redo)) {
             return record instanceof JournalRecord.Unit outcome ? outcome.unit() : null;

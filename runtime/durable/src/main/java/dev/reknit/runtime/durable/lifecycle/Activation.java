@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One thread's construction of an object that the runtime needs. Other threads wait for its end. */
+/** One thread's construction of an object that the runtime needs. Other threads wait for the construction to end. */
 public final class Activation {
     private static final long DEADLOCK_CHECK_MILLIS = 250;
     private static final ThreadLocal<@Nullable Activation> CURRENT = new ThreadLocal<>();
@@ -57,7 +57,7 @@ public final class Activation {
         return replacesProvisional;
     }
 
-    /** Notes that another object has the identity, so that the constructor is about to throw. */
+    /** Notes that another object already has the identity, so that the constructor is about to throw. */
     public void lostTo(Object other) {
         winner = other;
     }
@@ -96,7 +96,7 @@ public final class Activation {
         ended.countDown();
     }
 
-    /** Waits for the end, and preserves an interrupt. */
+    /** Waits for the construction to end, and preserves the interrupt status. */
     public void await() {
         boolean interrupted = false;
         try (Waiter waiter = Waiter.begin(

@@ -12,7 +12,7 @@ public interface CachedObject {
     /** Returns the size of the encoded state, as far as it is known. */
     long stateBytes();
 
-    /** The object was requested again, with a factory. */
+    /** Notes that the object was requested again, with a factory. */
     default void requested(Object key, Function<Object, ?> factory) {}
 
     /** Returns whether the object counts as existing although the store may not have it yet. */
@@ -25,7 +25,9 @@ public interface CachedObject {
         return false;
     }
 
-    /** Sets the listener for each change, and for each untracked part that is handed out. It must not block. */
+    /**
+     * Sets the listener for each change, and for each untracked part that is handed out. The listener must not block.
+     */
     default void onUse(Runnable listener) {}
 
     /** Returns whether the runtime keeps the object reachable, until it is saved or compared. */
@@ -45,7 +47,7 @@ public interface CachedObject {
      */
     default void save(boolean unpins) {}
 
-    /** {@code Checkpoints.get} returns the object, from the cache or after loading it. */
+    /** Notes that {@code Checkpoints.get} is returning the object, from the cache or after loading it. */
     default void obtained() {}
 
     /** Returns whether another process can remove the object without closing it here. */
@@ -53,6 +55,6 @@ public interface CachedObject {
         return false;
     }
 
-    /** The cache drops its reference to the object. */
+    /** Notes that the cache is dropping its reference to the object. */
     default void evicted() {}
 }

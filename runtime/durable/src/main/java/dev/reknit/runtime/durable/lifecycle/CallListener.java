@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * journal and the checkpointer. Guarded by the object's lock, unless an interface says otherwise.
  */
 final class CallListener implements JournalOwner, CommitTarget {
-    /** The object refers to it through its lock and this listener. All other lasting references are weak. */
+    /**
+     * The application's object refers to this durable object through its lock and this listener. All other long-lived
+     * references to the durable object are weak.
+     */
     private final DurableObject durable;
 
     private final ObjectContext context;

@@ -26,8 +26,9 @@ public final class Collector {
     }
 
     /**
-     * Synchronized, because one collection may serve several callers. Repeated, because a thread that has just used the
-     * object may still have it on its stack.
+     * Requests garbage collections until the object is gone, up to a limit. Synchronized, because one collection may
+     * serve several callers. Collections are repeated because a thread that has just used the object may still have it
+     * on its stack.
      */
     private static synchronized boolean collect(BooleanSupplier gone) {
         Runtime heap = Runtime.getRuntime();

@@ -4,7 +4,9 @@ import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Objects;
 
-/** The entry of a durable object that an atomic unit has constructed. Taking it back frees the identity. */
+/**
+ * The undo entry for a durable object that an atomic unit has constructed. Rolling it back frees the object's identity.
+ */
 final class ConstructedUndo extends Undo {
     private static final Undo CONSTRUCTED = new ConstructedUndo();
 

@@ -23,11 +23,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The runtime's side of one durable object. It assembles the object's layers, and takes it from construction through
- * recovery to release or deletion; {@link ObjectState} draws these steps. Calls do not pass through this class, but
- * through the {@link CallListener}.
+ * The runtime's counterpart of one durable object. It assembles the object's layers, and takes the object from
+ * construction through recovery to release or deletion; {@link ObjectState} has a diagram of these steps. Calls do not
+ * pass through this class, but through the {@link CallListener}.
  *
- * <p>The object refers to this through its lock; this refers to the object weakly. Thread-safe, unless stated otherwise.
+ * <p>The application's object refers to this instance through its lock; this instance refers to the object weakly.
+ * Thread-safe, unless stated otherwise.
  */
 public final class DurableObject {
     private final ObjectContext context;
@@ -58,7 +59,7 @@ public final class DurableObject {
         this.calls = checkpointer.journal();
     }
 
-    /** Returns null unless an object is durable. */
+    /** Returns the runtime's counterpart of an object; null if the object is not durable. */
     public static @Nullable DurableObject of(Object object) {
         return InstanceLock.of(object).listener() instanceof CallListener listener && listener.isOf(object)
                 ? listener.durable()
@@ -72,13 +73,13 @@ public final class DurableObject {
      */
     public void listen(List<String> names) {
         context.lock().listener(new CallListener(this));
-        context.lock().refuse(null); // The gate of a superclass may have taken the object for an unwoven one.
+        context.lock().refuse(null); // The gate of a superclass may have mistaken the object for an unwoven one.
         formerNames = names;
     }
 
     /**
-     * Loads the stored state into the object, and opens its journal. Does nothing unless the object is waiting for that.
-     * After a failure nothing of the object is saved.
+     * Loads the stored state into the object, and opens its journal. Does nothing unless the object is waiting for
+     * that. After a failure nothing of the object is saved.
      *
      * @throws dev.reknit.StateRecoveryException if the state cannot be recovered
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be read
@@ -103,7 +104,8 @@ public final class DurableObject {
             if (!context.store().store().isStandby()) {
                 store.recordFormerNames(context, formerNames);
                 if (recovery.hasReplayed() && !calls.replaysCalls()) {
-                    calls.commitWholeState(); // So the commands of an earlier journal mode never run again.
+                    calls.commitWholeState(); // Committing the whole state ensures that the commands of an earlier
+                    // journal mode are never replayed again.
                 }
             }
             context.recovered();
@@ -146,7 +148,9 @@ public final class DurableObject {
         context.fenceAndClose(context + " was deleted; construct another object to start from the initial state");
     }
 
-    /** Closes an object whose removal a transaction has committed. It keeps its identity until the tombstone follows. */
+    /**
+     * Closes an object whose removal a transaction has committed. It keeps its identity until the tombstone follows.
+     */
     void removedByUnit() {
         delete();
         context.removedInUnit(false);

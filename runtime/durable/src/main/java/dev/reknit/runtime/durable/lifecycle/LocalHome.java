@@ -47,7 +47,7 @@ public final class LocalHome extends StoreHome {
         if (UndoLog.isOutside()) {
             store.tryCompleteRemovals();
         }
-        // First, since an object is unpinned only after the index has it.
+        // Read the pins first, since an object is unpinned only after the index contains it.
         List<String> unsaved = store.context().pins().keySet().stream()
                 .filter(each -> each.identity().name().equals(type.name()) && each.hasChangesToSave())
                 .map(each -> Objects.requireNonNull(each.identity().key()))
@@ -91,7 +91,7 @@ public final class LocalHome extends StoreHome {
                 RemovalUndo.note(Objects.requireNonNull(UndoLog.current()), durable);
                 return true;
             }
-            // Another thread has removed it while this one waited for the lock.
+            // Another thread has removed the object while this thread waited for the lock.
         }
         return false;
     }

@@ -28,7 +28,7 @@ final class LoggedLifetimes implements RecordReader {
     private static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int MAX_SUBJECTS = 1_000;
 
-    /** The value in the field where other records have the number of their object. */
+    /** A marker that is written in the field where other records have the number of their object. */
     private static final long NO_OBJECT = -1;
 
     private final Store store;

@@ -6,8 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the stack flat where the recovery of one object constructs another that it refers to, and so on along a chain: beyond some depth, an object gets its
- * state only when the constructors around it have returned. One for each thread that is at it.
+ * Limits the stack depth when the recovery of one object constructs another that it refers to, and so on along a chain.
+ * Beyond a certain depth, an object is recovered only after the enclosing constructors have returned. Each thread that
+ * is in such a recovery has one instance.
  */
 public final class NestedRecoveries {
     private static final int DEEPEST = 32;

@@ -12,14 +12,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the objects of one configured store live: in this process alone, in one of several processes at a time, or in
- * all members of a cluster. The registry chooses the home, and knows no other difference between them. Thread-safe.
+ * The place where the objects of one configured store live: in this process alone, in one of several processes at a
+ * time, or in all members of a cluster. The registry chooses the home, and otherwise treats all kinds of home alike.
+ * Thread-safe.
  */
 public interface ObjectHome {
     /**
      * Gives a new object its identity and its stored state.
      *
-     * @return the identity of a live object that prevents this; otherwise null
+     * @return the identity of a conflicting live object; null if the object was admitted
      */
     @Nullable
     Identity admit(NewObject object);
@@ -40,7 +41,7 @@ public interface ObjectHome {
     /** Returns whether the store has a state of an object, also under a former name. */
     boolean exists(DurableClass type, Identity identity);
 
-    /** Returns the first keys after one, or from the beginning for null. */
+    /** Returns the first keys that follow {@code after}, or the very first keys if {@code after} is null. */
     List<String> keys(DurableClass type, @Nullable String after, int limit);
 
     default SortedSet<String> keys(DurableClass type) {
@@ -53,11 +54,11 @@ public interface ObjectHome {
     /** Returns whether other processes change the store too. */
     boolean hasOtherWriters();
 
-    /** Removes an object durably; returns whether there was one. */
+    /** Removes an object durably, and returns whether it existed. */
     boolean remove(DurableClass type, Identity identity);
 
     /**
-     * Removes an object if and when a transaction commits; returns whether there is one.
+     * Removes an object if and when a transaction commits, and returns whether the object exists.
      *
      * @param find returns the object, after loading it if necessary; null if it does not exist
      */

@@ -26,10 +26,12 @@ public final class ObjectOrigin {
 
     private boolean rolledBack;
 
-    /** Whether it has adopted a state that was saved with another object, and has no checkpoint of its own yet. */
+    /**
+     * Whether the object has adopted a state that was saved with another object, and has no checkpoint of its own yet.
+     */
     private volatile boolean tookOver;
 
-    /** The objects that referred to it when they were recovered. */
+    /** The objects that referred to this object when they were recovered. */
     private final Set<DurableObject> referring =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>(1)));
 
@@ -54,7 +56,7 @@ public final class ObjectOrigin {
         return durable.context().reloads();
     }
 
-    /** Continues the origin of the same Java object before it was reloaded. */
+    /** Inherits the origin that the same Java object had before it was reloaded. */
     public void succeed(ObjectOrigin earlier) {
         if (earlier.isObtainedByKey()) {
             durable.context().obtainedByKey();
@@ -76,7 +78,10 @@ public final class ObjectOrigin {
         return durable.context().isObtainedByKey();
     }
 
-    /** Closes the object in favour of a newer one with its identity, if that loses nothing; returns whether it did. */
+    /**
+     * Closes the object in favour of a newer one with the same identity, provided that no state is lost. Returns
+     * whether the object was closed.
+     */
     public boolean givesWay(DurableObject to) {
         // Does not wait for the lock, whose holder may be waiting for the store.
         if (!isProvisional() || to.origin().byContainer || !durable.lock().tryLock()) {
@@ -95,7 +100,10 @@ public final class ObjectOrigin {
         }
     }
 
-    /** Redirects the references to the object that gave way to this one, and joins the thread's transaction. */
+    /**
+     * Redirects references from the provisional object that this object has replaced to this object, and joins the
+     * thread's transaction.
+     */
     public void constructedByApplication(Object self) {
         List.copyOf(referring).forEach(ObjectOrigin::renew);
         UndoLog log = UndoLog.current();
@@ -122,7 +130,7 @@ public final class ObjectOrigin {
         }
     }
 
-    /** Returns whether a unit has constructed the object, and nothing of it is saved yet. */
+    /** Returns whether a unit has constructed the object, and none of the object's state is saved yet. */
     public boolean isNewInUnit() {
         return inUnit && durable.calls().isOnlyConstructed();
     }
@@ -136,7 +144,10 @@ public final class ObjectOrigin {
         ConstructedUndo.note(log, durable);
     }
 
-    /** Frees the identity after that transaction has failed, so that a retry can construct the object again. */
+    /**
+     * Frees the identity after the transaction that constructed the object has failed, so that a retry can construct
+     * the object again.
+     */
     void constructedInVain() {
         rolledBack = true;
         if (durable.context().state() != ObjectState.IN_DOUBT) {

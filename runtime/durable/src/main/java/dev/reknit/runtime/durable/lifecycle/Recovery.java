@@ -60,7 +60,7 @@ public final class Recovery implements ReplayListener {
 
     private long hash;
 
-    /** Finds an object of that state by its number. */
+    /** Finds an object of the restored state by its number. */
     private LongFunction<@Nullable Object> objects = number -> null;
 
     private long entries;
@@ -126,7 +126,7 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    /** The first half of a recovery: loads the newest checkpoint into the object. */
+    /** Performs the first half of a recovery: loads the newest checkpoint into the object. */
     public void load() {
         try (PackLeases.Lease lease = store.contents().leases().acquire()) {
             loaded = checkpoint(source(lease));
@@ -137,7 +137,10 @@ public final class Recovery implements ReplayListener {
         return store.contents().source(object.identity(), lease.packs());
     }
 
-    /** The second half: replays the calls that the object lacks. May be repeated if the journal was truncated since. */
+    /**
+     * Performs the second half of a recovery: replays the calls that the object lacks. May be repeated if the journal
+     * has been truncated since.
+     */
     public ReplayResult replay() {
         try (PackLeases.Lease lease = store.contents().leases().acquire()) {
             ObjectSource source = source(lease);
@@ -167,7 +170,7 @@ public final class Recovery implements ReplayListener {
         return result;
     }
 
-    /** Returns whether the store has only commands beyond the state that the object has received. */
+    /** Returns whether all that the store holds beyond the object's loaded state is commands. */
     public boolean lacksOnlyCalls() {
         try (PackLeases.Lease lease = store.contents().leases().acquire()) {
             ObjectSource source = source(lease);
@@ -180,7 +183,7 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    /** Gives the object its newest saved state. Returns the checkpoint file that this builds on, or null. */
+    /** Loads the newest saved state into the object. Returns the checkpoint file that the state builds on, or null. */
     private @Nullable StoredCheckpoint checkpoint(ObjectSource source) {
         foundAny = !source.files().isEmpty() || source.packed() != null || source.logged() != null;
         RecoveryRule.Base base = source.base(chain -> decodeFiles(source, chain));
@@ -236,12 +239,12 @@ public final class Recovery implements ReplayListener {
         return newer;
     }
 
-    /** Returns whether the store had anything of the object. */
+    /** Returns whether the store had any data of the object. */
     boolean foundAny() {
         return foundAny;
     }
 
-    /** Returns false, after reporting it, if one of the files is damaged. */
+    /** Decodes a chain of checkpoint files. If a file is damaged, reports the damage and returns false. */
     private boolean decodeFiles(ObjectSource source, List<StoredCheckpoint> chain) {
         clusterCalls.clear();
         restart();
@@ -293,7 +296,10 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    /** No increment may build on a checkpoint with such calls, so any later state is complete and includes them. */
+    /**
+     * Replays the calls that a cluster had logged after the checkpoint, unless a later state exists. No increment may
+     * build on a checkpoint with such calls, so any later state is complete and includes them.
+     */
     private void replayClusterCalls(LoggedCheckpoints newest) {
         if (newest.isAny()) {
             clusterCalls.clear();

@@ -27,7 +27,7 @@ final class Removal {
         this.identities = identities;
     }
 
-    /** Returns whether the object existed, once its removal is durable. */
+    /** Removes the object, waits until the removal is durable, and returns whether the object existed. */
     boolean run() {
         store.store().checkAvailable();
         store.throttle();
@@ -81,7 +81,9 @@ final class Removal {
         store.contents().deleteObsolete();
     }
 
-    /** One record has all names, so that a crash cannot expose an older state. */
+    /**
+     * Appends the tombstones for all names of the object in one record, so that a crash cannot expose an older state.
+     */
     private void appendTombstones() {
         Identity own = identities.get(0);
         Map<Identity, Set<Long>> found = new LinkedHashMap<>();
@@ -99,7 +101,10 @@ final class Removal {
         }
     }
 
-    /** Such an object must not be locked again: another transaction may hold its lock, and wait for this removal. */
+    /**
+     * Returns whether a transaction has closed an object to remove it. Such an object must not be locked again: another
+     * transaction may hold its lock, and wait for this removal.
+     */
     private boolean isClosedByUnit(DurableObject durable) {
         return durable.context().state() == ObjectState.CLOSED
                 && store.index().isRemovalPending(durable.log().number());

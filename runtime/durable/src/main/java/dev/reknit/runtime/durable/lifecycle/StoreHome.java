@@ -18,7 +18,7 @@ public abstract class StoreHome implements ObjectHome {
     /** Returns the stores that are open. */
     public abstract Stream<DurableStore> stores();
 
-    /** The application has released an object. */
+    /** Notes that the application has released an object. */
     public void released(Identity identity) {}
 
     /** Saves and closes all objects, before the underlying store is closed. */
@@ -102,7 +102,7 @@ public abstract class StoreHome implements ObjectHome {
             durable.checkpointer().saveEarly(unpins);
         }
 
-        /** Compares the state for the last time, and saves the changes that only the object has. */
+        /** Compares the state for the last time, and saves the changes that exist only in memory. */
         @Override
         public void evicted() {
             if (durable.context().saves() && !durable.checkpointer().tryLogNow()) {

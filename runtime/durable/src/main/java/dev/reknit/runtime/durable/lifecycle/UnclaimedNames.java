@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports stored objects whose class is no longer a durable class of the application. When a class appears in a store
- * for the first time, it may be such a class under a new name, and its objects would silently start empty. Thread-safe.
+ * Reports stored objects whose class is no longer a durable class of the application. A class that appears in a store
+ * for the first time may be the same class under a new name, in which case its objects would silently start empty.
+ * Thread-safe.
  */
 final class UnclaimedNames {
     /** Matches class names. A custom {@code name} in the annotation usually does not match. */
@@ -52,15 +53,15 @@ final class UnclaimedNames {
     /**
      * Reports the stored classes that the application has, but whose objects it would construct empty.
      *
-     * @param loader that of the durable class which opens the store. The thread's context loader may see an unwoven
-     *     copy of the application
+     * @param loader the class loader of the durable class that opens the store. The thread's context loader may see an
+     *     unwoven copy of the application
      */
     void reportUnwoven(@Nullable ClassLoader loader) {
         Set<String> names;
         try {
             names = store.contents().names();
         } catch (StoreException unreadable) {
-            return; // The objects in a damaged file report it when they are constructed.
+            return; // The damage is reported when the objects in the damaged file are constructed.
         }
         for (String each : names) {
             try {

@@ -74,7 +74,7 @@ public final class OutboxFields {
         return outboxes.isEmpty();
     }
 
-    /** Passes each outbox of an object, with the name of its field. */
+    /** Passes each outbox of an object to an action, with the name of its field. */
     public void forEach(Object object, BiConsumer<Outbox<?>, String> action) {
         outboxes.keySet().forEach(field -> action.accept(get(object, field), field));
     }
@@ -83,7 +83,10 @@ public final class OutboxFields {
         return outboxes.keySet().stream().anyMatch(field -> get(object, field).size() > 0);
     }
 
-    /** The outbox in a field of an object; if the field was renamed, the only one there is. */
+    /**
+     * Returns the outbox in a field of an object. If the field was renamed and the object has only one outbox, returns
+     * that outbox.
+     */
     public Outbox<?> get(Object object, String field) {
         MethodHandle getter = outboxes.get(field);
         if (getter == null && outboxes.size() == 1) {

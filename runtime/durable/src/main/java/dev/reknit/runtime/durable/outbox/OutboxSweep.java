@@ -22,8 +22,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the passive objects of one class that have outbox messages, such as those of a process that has crashed.
- * Loading starts their delivery; a failed load is retried after a pause. Its rounds follow each other.
+ * Loads the passive objects of one class that have outbox messages, such as the objects of a process that has crashed.
+ * Loading starts their delivery; a failed load is retried after a pause. The rounds of a sweep never overlap.
  */
 public final class OutboxSweep {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -112,7 +112,10 @@ public final class OutboxSweep {
                 || !OutboxFields.of(type).hasMessages(object);
     }
 
-    /** Synchronized, so that no load follows {@link #stop}, which would open the store again. */
+    /**
+     * Loads one object. Synchronized, so that no object is loaded after {@link #stop}; such a load would open the store
+     * again.
+     */
     private synchronized void load(String key) {
         try {
             Object object = stopped ? null : load.apply(key);

@@ -30,7 +30,7 @@ public final class SharedDelivery<T> {
     private final String store;
     private final Environment environment;
 
-    /** Whether to scan for messages again. Guarded by this, as are the next three. */
+    /** Whether to scan for messages again. Guarded by this instance, as are the next three fields. */
     private boolean due;
 
     /** Whether the store has listed the object, which it may have done in error. */
@@ -39,7 +39,7 @@ public final class SharedDelivery<T> {
     private int awaitedFailures = -1;
     private @Nullable Thread worker;
 
-    /** Records the last attempt, if that is still to be done. Confined to the worker. */
+    /** The task that records the last attempt; null if nothing remains to be recorded. Confined to the worker. */
     private @Nullable Runnable unrecorded;
 
     /** The outbox. Reading and recording need the object's lock. */
@@ -77,14 +77,17 @@ public final class SharedDelivery<T> {
         if (worker == null) {
             Thread created = Daemons.create("reknit-outbox " + name + "." + field, this::run);
             created.setContextClassLoader(
-                    owner.object().getClass().getClassLoader()); // The handler is the application's.
+                    owner.object().getClass().getClassLoader()); // The handler is application code.
             created.start();
             worker = created;
             RUNNING.incrementAndGet();
         }
     }
 
-    /** As {@link #begin}, because the store has listed the object. It does so again if this has no thread left. */
+    /**
+     * As {@link #begin}, for an object that the store has listed as due. If no thread is available, the store lists the
+     * object again later.
+     */
     public synchronized void resume() {
         if (worker == null && RUNNING.get() < MAX_RESUMED) {
             isListed = true;
@@ -172,7 +175,10 @@ public final class SharedDelivery<T> {
         }
     }
 
-    /** A delivery that is not recorded is repeated, so a failure to record it keeps it for the next run. */
+    /**
+     * Records the last attempt. An unrecorded delivery would be repeated, so if recording fails, the recording task is
+     * kept for the next run.
+     */
     private void record() {
         if (unrecorded != null) {
             unrecorded.run();
@@ -210,7 +216,10 @@ public final class SharedDelivery<T> {
                 };
     }
 
-    /** The timer does not keep the object in memory: the store lists it when it is due. */
+    /**
+     * Returns the task for a retry timer. The timer does not keep the object in memory, since the store lists the
+     * object when a delivery is due.
+     */
     private static Runnable retry(WeakReference<SharedDelivery<?>> delivery, int failures) {
         return () -> {
             SharedDelivery<?> alive = delivery.get();

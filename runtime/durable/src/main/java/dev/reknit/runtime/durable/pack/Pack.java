@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** One pack, with its index in memory. It is a snapshot to the store, to backups and to shipping. Thread-safe. */
+/** One pack, with its index in memory. The store, backups and shipping treat a pack as a snapshot. Thread-safe. */
 public final class Pack {
     /** The type of the first record, which lists the packs that this one builds on. */
     public static final int HEAD = 16;
@@ -148,7 +148,9 @@ public final class Pack {
         return damagedBlocks.keySet().stream().sorted().toList();
     }
 
-    /** Returns the damage of some block that could not be read so far; null if all could. */
+    /**
+     * Returns the failure of one of the blocks that have been found unreadable so far; null if there is no such block.
+     */
     public @Nullable StoreCorruptException blockDamage() {
         return damagedBlocks.values().stream().findAny().orElse(null);
     }
@@ -195,7 +197,7 @@ public final class Pack {
         return snapshot;
     }
 
-    /** Returns the number of its objects and tombstones. */
+    /** Returns the number of objects and tombstones in this pack. */
     public long entries() {
         return index.entries();
     }

@@ -5,7 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the entries of one block of a pack. An entry omits the name and the classes of the one before it. */
+/**
+ * Reads the entries of one block of a pack. An entry omits its name and its classes if they equal those of the
+ * preceding entry.
+ */
 final class PackBlock {
     private static final int HAS_KEY = 1;
     private static final int HAS_NAME = 2;
@@ -46,13 +49,13 @@ final class PackBlock {
         to.bytes(entry.body());
     }
 
-    /** Returns null at the end. */
+    /** Returns the next entry; null at the end of the block. */
     @Nullable
     PackEntry next() {
         return advance() ? entry(new Identity(name, hasKey() ? PackBytes.decode(field(keyAt)) : null)) : null;
     }
 
-    /** Returns null if the rest of the block has no entry of an object. */
+    /** Returns the entry of an object; null if the rest of the block has none. */
     @Nullable
     PackEntry find(Identity identity) {
         String text = identity.key();
@@ -87,14 +90,16 @@ final class PackBlock {
         }
         int next = from.position();
         boolean same = PackBytes.count(from.position(keyAt)) == wanted.limit();
-        for (int i = wanted.limit() - 1; same && i >= 0; i--) { // Neighbours differ at the end.
+        for (int i = wanted.limit() - 1;
+                same && i >= 0;
+                i--) { // Compare backwards, since neighbouring keys differ at the end.
             same = from.get(from.position() + i) == wanted.get(i);
         }
         from.position(next);
         return same;
     }
 
-    /** Returns the offset of the field that it has skipped. */
+    /** Skips a field, and returns its offset. */
     private int skipField() {
         int at = from.position();
         int length = PackBytes.count(from);

@@ -51,7 +51,7 @@ public final class PackCursor {
             return true;
         }
 
-        /** Reads no block but the one that may have the entry. */
+        /** Finds the entry of an object, reading only the block that may contain it. */
         @Nullable
         PackEntry find(Identity identity) {
             int wanted = pack.index().mayHave(identity) ? pack.index().blockOf(identity) : -1;
@@ -86,7 +86,7 @@ public final class PackCursor {
         }
     }
 
-    /** Begins before the first entry of some packs, which are given newest first. */
+    /** Creates a cursor before the first entry of the packs, which are given newest first. */
     public PackCursor(List<Pack> packs) {
         this(packs, null);
     }

@@ -16,14 +16,14 @@ public record PackEntry(Identity identity, boolean mayHaveMessages, ByteBuffer c
         return !body.hasRemaining();
     }
 
-    /** Returns null for a tombstone. */
+    /** Returns the decoded object; null for a tombstone. */
     public @Nullable PackedObject decode() {
         return isTombstone() ? null : PackedObject.decode(this);
     }
 
     /**
-     * Returns whether this entry only adds records to the object's entry in an older pack. Compaction writes such an entry
-     * when the older one is in a damaged block, so that nothing is lost if a repair brings that block back.
+     * Returns whether this entry only adds records to the object's entry in an older pack. Compaction writes such an
+     * entry when the older one is in a damaged block, so that nothing is lost if a repair brings that block back.
      */
     public boolean isContinuation() {
         if (isTombstone()) {
@@ -34,7 +34,10 @@ public record PackEntry(Identity identity, boolean mayHaveMessages, ByteBuffer c
         return PackBytes.number(from) == PackedObject.CONTINUES;
     }
 
-    /** Returns the effective entry, given that of the next older pack which has one; null if none has. */
+    /**
+     * Returns the effective entry, given the object's entry in the next older pack that has one; {@code older} is null
+     * if no older pack has one.
+     */
     public PackEntry over(@Nullable PackEntry older) {
         return isContinuation()
                 ? PackedObject.decode(this)

@@ -75,7 +75,10 @@ public final class PackErasure {
         return new Packs(List.copyOf(all), packs.position());
     }
 
-    /** A range is widened where its bound would name an erased object. A tombstone ends it. */
+    /**
+     * Writes the placeholder for the damaged blocks of a pack. A lost key range is widened if its bound would name an
+     * erased object. A tombstone ends each range.
+     */
     private static void writePlaceholder(
             SnapshotOutput output, Packs packs, Pack pack, List<Integer> damaged, Set<Identity> erased) {
         PackIndex index = pack.index();

@@ -29,7 +29,7 @@ public final class PackFinder {
         this.store = store;
     }
 
-    /** Takes the first record of a pack. */
+    /** Adds a pack, given its first record. */
     public void add(Snapshot snapshot, ByteBuffer head) {
         List<Long> bases = new ArrayList<>();
         while (head.hasRemaining()) {
@@ -96,7 +96,7 @@ public final class PackFinder {
         return announcedNumber != 0 || !packs.all().isEmpty();
     }
 
-    /** Returns the packs without which objects are lost, after the log was read. */
+    /** Returns a flaw for each missing pack without which objects are lost. Valid after the log has been read. */
     public List<Flaw> missing() {
         List<Flaw> all = new ArrayList<>(missing);
         if (missingNewest() != 0) {
@@ -114,12 +114,12 @@ public final class PackFinder {
                 .toList();
     }
 
-    /** Returns the position up to which the journal last announced packs, after it was read. */
+    /** Returns the position of the packs that the journal announced last. Valid after the journal has been read. */
     public long announcedPosition() {
         return announcedPosition;
     }
 
-    /** Returns the number of the pack that the log announces, if that is needed and was not found; else 0. */
+    /** Returns the number of the pack that the log announces, if that pack is needed and was not found; otherwise 0. */
     public long missingNewest() {
         // A store that was restored to a moment lacks the later packs, but has the log that they replaced.
         return announcedPosition > packs.position() && store.first() > packs.position() + 1 ? announcedNumber : 0;

@@ -11,7 +11,7 @@ import java.util.Objects;
 
 /** The first key and the offset of each block of a pack, and a Bloom filter of its keys. Immutable once it is built. */
 final class PackIndex {
-    /** For about two false positives in a hundred. */
+    /** Yields about two false positives in a hundred lookups. */
     private static final int FILTER_BITS_PER_KEY = 10;
 
     private static final int PROBES = 6;
@@ -72,7 +72,7 @@ final class PackIndex {
         return bits;
     }
 
-    /** Part of the format. */
+    /** Returns the hash of an identity. This function is part of the stored format. */
     private static long hash(Identity identity) {
         long hash = identity.name().hashCode();
         String key = Objects.requireNonNullElse(identity.key(), "");
@@ -87,7 +87,7 @@ final class PackIndex {
         return product ^ (product >>> 32);
     }
 
-    /** Returns the only block that can have an object; -1 if it sorts before all. */
+    /** Returns the only block that can contain an object; -1 if the object sorts before all blocks. */
     int blockOf(Identity identity) {
         int found = Collections.binarySearch(firsts, identity, Identity.ORDER);
         return found >= 0 ? found : -found - 2;

@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The current packs of a store. A reader leases them, which keeps them and the log after them from being deleted. It
- * never waits, because a recovery runs application code, which may load other objects. Thread-safe.
+ * The current packs of a store. A reader leases the packs, which keeps them and the log after them from being deleted.
+ * A reader never waits for a lease, because a recovery runs application code, which may load other objects.
+ * Thread-safe.
  */
 public final class PackLeases {
     private Lease current = new Lease(Packs.NONE);
@@ -13,7 +14,7 @@ public final class PackLeases {
     /** The readers of packs that are not current any more. */
     private int outdated;
 
-    /** Each reader closes it once. */
+    /** A lease of a set of packs. Each reader that has acquired the lease closes it once. */
     public final class Lease implements AutoCloseable {
         private final Packs packs;
         private int readers;

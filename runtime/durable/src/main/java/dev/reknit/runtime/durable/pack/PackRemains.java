@@ -19,7 +19,7 @@ public final class PackRemains {
     private @Nullable PackIndex index;
     private long entries;
 
-    /** The keys from one to before another; null leaves an end open. */
+    /** A range of keys, including {@code from} and excluding {@code before}. A null bound leaves that end open. */
     private record Gap(@Nullable Identity from, @Nullable Identity before) {
         boolean has(Identity identity) {
             return (from == null || Identity.ORDER.compare(from, identity) <= 0)
@@ -37,7 +37,7 @@ public final class PackRemains {
         this.label = label;
     }
 
-    /** Stands for packs of which nothing is known. */
+    /** Returns the remains of packs of which nothing is known. */
     public static PackRemains missing(String label) {
         PackRemains remains = new PackRemains(label);
         remains.addGap(null, null);
@@ -137,7 +137,7 @@ public final class PackRemains {
                 .toList();
     }
 
-    /** Returns about how many entries are unreadable; {@link Integer#MAX_VALUE} if nothing says so. */
+    /** Returns the approximate number of unreadable entries; {@link Integer#MAX_VALUE} if it cannot be estimated. */
     public long lostEntries() {
         if (gaps.isEmpty()) {
             return 0;

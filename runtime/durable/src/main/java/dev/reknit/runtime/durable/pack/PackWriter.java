@@ -51,7 +51,7 @@ public final class PackWriter {
         previous = entry;
     }
 
-    /** Adds a block that cannot be read, for the keys from one to before the next entry. */
+    /** Adds an unreadable block for the keys from {@code from} up to, but excluding, the next entry. */
     void addLostBlock(Identity from) {
         if (previous != null) {
             flush(Pack.BLOCK);

@@ -38,7 +38,10 @@ public record PackedObject(
         List<Carried> records,
         boolean mayHaveMessages) {
 
-    /** The floor of a {@linkplain PackEntry#isContinuation continuation}. Releases that do not know it refuse the object. */
+    /**
+     * The floor of a {@linkplain PackEntry#isContinuation continuation}. Releases that do not support continuations
+     * reject the object.
+     */
     public static final long CONTINUES = Long.MAX_VALUE;
 
     /** A log record at its original position. */
@@ -48,8 +51,8 @@ public record PackedObject(
      * A whole state.
      *
      * @param root the number of the object in its graph
-     * @param hash of the calls that it has logged as commands
-     * @param classes the descriptions of its classes, which neighbours in a pack share
+     * @param hash the hash of the calls that the object has logged as commands
+     * @param classes the descriptions of the state's classes, which neighbouring entries in a pack share
      * @param chunks the other records of the state, each with its type and length
      */
     public record Image(long root, long hash, ByteBuffer classes, ByteBuffer chunks) {
@@ -103,7 +106,7 @@ public record PackedObject(
         }
     }
 
-    /** Joins this continuation with the entry that it continues; null if the object had none. */
+    /** Joins this continuation with the entry that it continues; {@code older} is null if the object had no entry. */
     PackedObject after(@Nullable PackedObject older) {
         if (older == null) {
             return new PackedObject(identity, number, 0, 0, last, millis, lastUnit, null, records, true);

@@ -31,7 +31,7 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
         this(all, position, null);
     }
 
-    /** Returns null if an object has no entry, or was removed. */
+    /** Returns the packed form of an object; null if the object has no entry, or was removed. */
     public @Nullable PackedObject find(Identity identity) {
         PackEntry entry = entry(identity);
         return entry == null ? null : entry.decode();
@@ -58,7 +58,7 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
         }
     }
 
-    /** Returns their files. */
+    /** Returns the files of the packs and of the tombstone copy. */
     public List<Snapshot> snapshots() {
         return Stream.concat(Stream.ofNullable(tombstones), all.stream().map(Pack::snapshot))
                 .toList();
@@ -74,7 +74,10 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
         }
     }
 
-    /** Returns objects of the same name after one that may have outbox messages: the first ones of each pack. */
+    /**
+     * Returns the first objects of each pack that follow {@code previous}, have the same name, and may have outbox
+     * messages.
+     */
     public List<Identity> withMessages(Identity previous, int limit) {
         List<Identity> found = new ArrayList<>();
         for (Pack pack : all) {

@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A second copy of the tombstones of a store's packs. If a pack is lost, a repair falls back on the older ones, and this
- * copy keeps their removed objects from coming back.
+ * A second copy of the tombstones of a store's packs. If a pack is lost, a repair falls back on the older packs, and
+ * this copy keeps the removed objects in those packs from reappearing.
  *
- * <p>It is a pack of tombstones alone that builds on the newest pack, and has the same position. So a reader that takes
- * it for the newest pack finds the same objects.
+ * <p>The copy is a pack that contains only tombstones, builds on the newest pack, and has the same position. So a
+ * reader that mistakes the copy for the newest pack finds the same objects.
  */
 public final class TombstoneCopy {
     private TombstoneCopy() {}

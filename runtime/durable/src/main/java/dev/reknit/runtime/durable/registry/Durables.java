@@ -87,9 +87,9 @@ public final class Durables {
     }
 
     /**
-     * As {@link #constructed(Object, DurableClass)}, for an object of a subclass that a container generated. It may be
-     * the bean itself or a proxy of it. So a conflict is only reported, and the object gives up its identity to another
-     * one for as long as it is unused.
+     * As {@link #constructed(Object, DurableClass)}, for an object of a subclass that a container generated. The object
+     * may be the bean itself or a proxy of it. So a conflict is only reported, and as long as the object is unused, it
+     * yields its identity to another object.
      */
     public void constructedByContainer(Object self, DurableClass type) {
         if (StandIn.takes(self, type)) {
@@ -154,7 +154,7 @@ public final class Durables {
         }
     }
 
-    /** Returns null unless objects of a class were requested by key. */
+    /** Returns the keyed objects of a class; null if no object of the class was requested by key. */
     public @Nullable KeyedObjects keyedIfUsed(Class<?> type) {
         return keyed.get(type);
     }
@@ -197,7 +197,7 @@ public final class Durables {
         return environment;
     }
 
-    /** Returns the environment's stores, and on first use registers for their end. */
+    /** Returns the environment's stores. On first use, registers to be notified when they are closed. */
     private synchronized Stores stores() {
         Stores all = Stores.of(environment);
         if (!closesWithStores) {

@@ -76,8 +76,11 @@ final class Homes implements OtherStores {
             StoreMonitor.install(opened);
             opened.announce(loader);
             known = new LocalHome(opened, assembly);
-            local.put(name, known); // First: a store that this one asks for an outcome may have to ask this one.
-            if (!store.isStandby()) { // Asking for an outcome decides it, which is up to the primary site.
+            local.put(
+                    name,
+                    known); // Register the store first: a store that this one asks for an outcome may in turn have to
+                            // ask this one.
+            if (!store.isStandby()) { // Asking for an outcome decides it, and only the primary site may decide.
                 start(opened, loader);
             }
         }

@@ -33,7 +33,9 @@ public final class KeyedObjects {
     private final Class<?> keyType;
     private final @Nullable Constructor<?> constructor;
 
-    /** By the keys that callers pass, so that a hit converts and allocates nothing. */
+    /**
+     * The cached objects, indexed by the keys as callers pass them, so that a hit needs no conversion or allocation.
+     */
     private final Map<Object, ObjectCache.Entry> cached = new ConcurrentHashMap<>();
 
     private final Map<Identity, Activation> loading = new ConcurrentHashMap<>();
@@ -64,7 +66,9 @@ public final class KeyedObjects {
         return registered != null;
     }
 
-    /** Returns the object with a key. Unless it {@code creates} one, returns null for an object that was never changed. */
+    /**
+     * Returns the object with a key. If {@code creates} is false, returns null for an object that was never changed.
+     */
     public @Nullable Object get(Object key, @Nullable Function<Object, ?> factory, boolean creates) {
         if (replicated && !creates) { // Another member may have removed a cached object.
             return durables.home(type).exists(type, identity(key)) ? get(key, factory, true) : null;
@@ -180,7 +184,7 @@ public final class KeyedObjects {
                 && !home.exists(type, identity)) {
             return null;
         }
-        
+
         if (object == null) {
             object = activation.run(() -> factory != null ? factory.apply(key) : construct(typed(key)));
         }

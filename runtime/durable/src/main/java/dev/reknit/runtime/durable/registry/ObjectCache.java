@@ -61,7 +61,10 @@ final class ObjectCache {
             return cached;
         }
 
-        /** Returns whether the store is known to have the object. That holds until the object is closed. */
+        /**
+         * Returns whether the store is known to contain the object. Once true, this remains valid until the object is
+         * closed.
+         */
         boolean isStored() {
             return isStored;
         }
@@ -73,7 +76,7 @@ final class ObjectCache {
 
     ObjectCache(StoreSettings settings, Environment environment) {
         long bytes = settings.bytes("cacheBytes", 0, Runtime.getRuntime().maxMemory() / 8);
-        // An object that is larger than the cache would be loaded for each call.
+        // Cap the weight, since an object that is larger than the cache would be loaded for each call.
         maxWeight = Math.min(Integer.MAX_VALUE, Math.max(OBJECT_BYTES, bytes / 2));
         pinned = new PinnedObjects(bytes / PINNED_SHARE);
         entries = Caffeine.newBuilder()
@@ -126,7 +129,10 @@ final class ObjectCache {
         return weigh(entry) > entry.weight * 3L / 2;
     }
 
-    /** An object was changed, or has handed out a part. The thread may hold locks, so the work is deferred. */
+    /**
+     * Notes that an object was changed, or has handed out a part. The thread may hold locks, so the maintenance is
+     * deferred.
+     */
     private void used(Entry entry) {
         CachedObject object = entry.cached;
         boolean isDue = false;
@@ -189,7 +195,10 @@ final class ObjectCache {
         Reference.reachabilityFence(entry);
     }
 
-    /** The cache expires entries only while it is used. A test's environment gets no timer, which it would find pending. */
+    /**
+     * Schedules the expiry of idle entries, since the cache itself expires entries only while it is used. A test's
+     * environment gets no timer, because the test would find the timer pending.
+     */
     private static void expireLater(WeakReference<Cache<Entry, Entry>> reference, Environment environment) {
         var unused = environment.scheduler().schedule(EXPIRY_NANOS, () -> {
             Cache<Entry, Entry> cache = reference.get();

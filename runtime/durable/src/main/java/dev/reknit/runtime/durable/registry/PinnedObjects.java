@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class PinnedObjects {
     /** At this interval, an object with unsaved changes is saved at once, to notice when the changes become larger. */
     private static final int SAMPLE_INTERVAL = 4;
-    /** The heap for an entry of the queue. */
+    /** The heap space for an entry of the queue. */
     private static final int MIN_BYTES = 256;
 
     /** The object that a thread has pinned last. */
@@ -36,7 +36,10 @@ final class PinnedObjects {
 
     /** The place of an object in the queue. It does not keep the object reachable. */
     static final class Pin extends WeakReference<ObjectCache.Entry> {
-        /** The thread that has pinned no other object since. It may be about to write to an array that it has got. */
+        /**
+         * The thread that pinned this object and has pinned no other since. That thread may be about to write to an
+         * array that it has obtained.
+         */
         private volatile @Nullable Thread user;
 
         private volatile long bytes;
@@ -110,14 +113,17 @@ final class PinnedObjects {
         return knownBytes + unsavedCount * growthBytes > maxBytes;
     }
 
-    /** Saves and unpins the oldest objects until the others fit. The caller is in no call, since this may wait. */
+    /**
+     * Saves and unpins the oldest objects until the rest fit within the limit. Must be called outside of calls, since
+     * it may wait.
+     */
     void trim(Consumer<ObjectCache.Entry> reweigh) {
         Pin sampled = takeSample();
         ObjectCache.Entry entry = sampled == null ? null : sampled.get();
         if (entry != null) {
             save(entry, false, reweigh);
         }
-        // Each object at most once: one that cannot be saved stays pinned, and is queued again.
+        // Process each object at most once: an object that cannot be saved stays pinned, and is queued again.
         for (int left = size(); left > 0; left--) {
             Pin oldest = takeOldestIfFull();
             if (oldest == null) {

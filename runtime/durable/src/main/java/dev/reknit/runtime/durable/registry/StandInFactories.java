@@ -21,8 +21,8 @@ public final class StandInFactories {
     }
 
     /**
-     * Returns how to construct instances that equal those of the application; null if that is not certain. It is for a
-     * registered factory, and for a sole constructor that takes only the key, unless fields may be injected later.
+     * Returns a factory whose instances equal those of the application; null if that is not certain. It is certain for
+     * a registered factory, and for a sole constructor that takes only the key, unless fields may be injected later.
      */
     public static @Nullable Factory of(Durables durables, DurableClass durable) {
         Class<?> type = durable.type();

@@ -25,7 +25,10 @@ public final class DurableTransfer implements StateTransfer {
                         && isCopied(DurableObject.of(each)));
     }
 
-    /** The messages of an outbox would be delivered twice. */
+    /**
+     * Returns whether an object's state may be copied. An object with an outbox is not copied, since its messages would
+     * be delivered twice.
+     */
     private static boolean isCopied(@Nullable DurableObject durable) {
         return durable != null && OutboxFields.of(durable.type()).isEmpty();
     }

@@ -23,16 +23,16 @@ public final class Replica {
     private final Object self;
     private volatile @Nullable DurableObject place;
 
-    /** Whether it has executed all calls since it got the state. Guarded by the lock of the proxy. */
+    /** Whether this replica has executed all calls since it received the state. Guarded by the lock of the proxy. */
     private boolean inLine;
 
     /**
-     * Whether its whole state was traversed since it was filled. Objects that calls add later are watched from the
-     * start.
+     * Whether the replica's whole state has been traversed since it was loaded. Objects that calls add later are
+     * watched from the start.
      */
     private boolean watched;
 
-    /** Its progress in reading the store; null if its state did not come from there. */
+    /** The replica's progress in reading the store; null if its state did not come from the store. */
     private @Nullable Recovery recovery;
 
     public Replica(int number, Object self) {
@@ -60,7 +60,7 @@ public final class Replica {
         return inLine;
     }
 
-    /** Marks its state as outdated. */
+    /** Marks this replica's state as outdated. */
     void fallBehind() {
         inLine = false;
         InstanceLock lock = place().lock();
@@ -72,7 +72,7 @@ public final class Replica {
         }
     }
 
-    /** Notes that it has its initial state, like the primary. */
+    /** Notes that this replica has its initial state, like the primary. */
     void beginInLine() {
         apart(this::watch);
     }
@@ -108,7 +108,7 @@ public final class Replica {
     }
 
     /**
-     * Catches up with the store. If it has the newest checkpoint already, it only replays calls.
+     * Catches up with the store. If this replica already has the newest checkpoint, only replays calls.
      *
      * @return how many calls were replayed
      */
@@ -157,7 +157,7 @@ public final class Replica {
         inLine = true;
     }
 
-    /** Runs a task with the lock of its place, and outside of any scope of this thread. */
+    /** Runs a task with the lock of this replica's place, and outside of any scope of this thread. */
     void apart(Runnable task) {
         InstanceLock lock = place().lock();
         lock.lock();

@@ -114,8 +114,8 @@ final class ReplicaAlignment {
     }
 
     /**
-     * Returns whether an enclosing or concurrent call has changed the primary and may still roll that back, which it
-     * could not do in a successor.
+     * Returns whether an enclosing or concurrent call has changed the primary and may still roll back that change. Such
+     * a rollback would be impossible in a successor of the primary.
      */
     boolean isEntangled() {
         return !durable.context().isSettled()

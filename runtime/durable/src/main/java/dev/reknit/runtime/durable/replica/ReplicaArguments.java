@@ -15,7 +15,7 @@ final class ReplicaArguments {
     private final byte @Nullable [] encoded;
     private boolean hasParts;
 
-    /** Captures their current values. */
+    /** Captures the current values of the arguments. */
     ReplicaArguments(ReplicaSet replicas, @Nullable Object[] given) {
         this.replicas = replicas;
         this.given = given;
@@ -30,7 +30,10 @@ final class ReplicaArguments {
         }
     }
 
-    /** Records and immutable JDK objects are identified by their contents, so they do not count. */
+    /**
+     * Returns whether an object counts as a part of the primary's state. Records and immutable JDK objects are
+     * identified by their contents, so they do not count.
+     */
     private boolean isPart(Object object) {
         boolean is = replicas.durable().unsaved().watchList().mayBePart(object)
                 && (object instanceof Saveable || StateImage.canChange(object));
@@ -47,12 +50,15 @@ final class ReplicaArguments {
         return areValues || encoded != null;
     }
 
-    /** Whether they lead to objects in the state of the primary, of which other replicas have their own. */
+    /**
+     * Returns whether the arguments refer to objects in the primary's state, of which the other replicas have their own
+     * copies.
+     */
     boolean hasParts() {
         return hasParts;
     }
 
-    /** Returns copies of the arguments. They must be copyable, and must not lead to the state. */
+    /** Returns copies of the arguments. The arguments must be copyable, and must not refer to the state. */
     @Nullable
     Object[] copy() {
         return encoded == null

@@ -153,8 +153,8 @@ final class ReplicaCall {
     }
 
     /**
-     * Marks the standbys that have missed the call as behind. If it is rolled back later, those that executed it are
-     * ahead.
+     * Marks the standbys that have missed the call as behind. If the call is rolled back later, the standbys that
+     * executed it are ahead of the primary.
      */
     private void repeatedBy(List<Replica> followers) {
         if (log.mark() == mark && !inputs.isJournaled()) {
@@ -204,7 +204,7 @@ final class ReplicaCall {
                 failures.put(each, notReady);
             }
         }
-        durable.journal().cut(); // Standbys that have read it this far can continue from here.
+        durable.journal().cut(); // Standbys that have read the journal this far can continue from here.
         return commonFailure(failed, failures);
     }
 
@@ -224,7 +224,7 @@ final class ReplicaCall {
         return standbys;
     }
 
-    /** Executes the call on a standby as the new primary. It stays the primary unless it fails too. */
+    /** Executes the call on a standby as the new primary. That replica stays the primary unless it fails too. */
     private Attempt takeOver(Replica next, String why, long began) {
         Replica former = replicas.primary();
         InstanceLock lock = next.place().lock();
@@ -261,7 +261,8 @@ final class ReplicaCall {
     }
 
     /**
-     * Makes the former primary the primary again. It cannot build on a checkpoint that the other has written meanwhile.
+     * Makes the former primary the primary again. It cannot build on a checkpoint that the temporary primary has
+     * written meanwhile.
      */
     private void reinstate(Replica former, long written) {
         Replica tried = replicas.primary();
@@ -390,7 +391,7 @@ final class ReplicaCall {
         Poll(ReplicaArguments copies, boolean ejectedToo) {
             voters = alignment.lineUp(round, ejectedToo);
             StateImage image = copies.hasParts() ? replicas.image(replicas.primary(), arguments) : null;
-            // Outside of the scope, where the copies would count as changes of the primary.
+            // Copy outside of the scope, because inside it the copies would count as changes of the primary.
             UndoLog.apart(() -> voters.forEach(each -> given.add(image == null ? copies.copy() : each.load(image))));
         }
 
@@ -477,10 +478,10 @@ final class ReplicaCall {
         private @Nullable Object result;
         private @Nullable Throwable failure;
 
-        /** Whether it failed because its result was rejected. */
+        /** Whether the attempt failed because its result was rejected. */
         private boolean rejected;
 
-        /** Whether it had effects outside of the replica, which standbys must not repeat. */
+        /** Whether the attempt had effects outside of the replica, which standbys must not repeat. */
         private boolean reachesOut;
 
         Attempt(Replica replica, @Nullable Object[] given) {
@@ -499,7 +500,7 @@ final class ReplicaCall {
             return failure == null || !(rejected || method.restoring().matches(failure));
         }
 
-        /** Whether another replica may do better. */
+        /** Returns whether the attempt failed in a way that another replica may avoid. */
         boolean isFault() {
             return failure != null && !isKept() && (rejected || round.leadsOn(failure));
         }

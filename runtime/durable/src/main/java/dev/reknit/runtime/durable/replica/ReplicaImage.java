@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The {@linkplain dev.reknit.runtime.store.ReplicatedStore.Replica#save saved state} of a replicated object: the records of
- * a full checkpoint in one array.
+ * The {@linkplain dev.reknit.runtime.store.ReplicatedStore.Replica#save saved state} of a replicated object: the
+ * records of a full checkpoint in one array.
  *
  * @param hash the journal's hash of the calls so far
  * @param root the number of the object in the records
- * @param labels from {@link dev.reknit.runtime.encoding.EffectFingerprints#saveLabels}. Earlier releases cannot read them,
- *     but there are none until a fingerprint was taken
+ * @param labels the result of {@link dev.reknit.runtime.encoding.EffectFingerprints#saveLabels}. Earlier releases
+ *     cannot read labels, but there are none until a fingerprint has been taken
  */
 public record ReplicaImage(long hash, long root, EncodedRecords records, FieldNotes notes, byte[] labels) {
     /** Record types, beside those of {@link RecordSink}. */

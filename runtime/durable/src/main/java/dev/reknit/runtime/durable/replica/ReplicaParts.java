@@ -63,7 +63,7 @@ final class ReplicaParts implements ObjectTable.Listener {
         spoiled = true;
     }
 
-    /** Encodes the whole state. {@code hash} is that of the journal. */
+    /** Encodes the whole state. {@code hash} is the journal's hash of the calls. */
     ReplicaImage save(long hash, StateTypes types) {
         EncodedRecords records = new EncodedRecords();
         GraphEncoding encoding = new GraphEncoding(table, records, true);
@@ -137,7 +137,7 @@ final class ReplicaParts implements ObjectTable.Listener {
                 watchAll();
             }
         } catch (StateCaptureException refused) {
-            // The next snapshot reports it.
+            // The next snapshot reports the failure.
         }
         changed = ChangedParts.nothing();
     }

@@ -103,7 +103,7 @@ public final class ReplicaSet implements ObjectExtension {
         }
     }
 
-    /** Returns null unless an object has replicas in this process. */
+    /** Returns the replica set of an object; null if the object has no replicas in this process. */
     public static @Nullable ReplicaSet of(Object object) {
         DurableObject durable = DurableObject.of(object);
         return durable == null ? null : durable.context().extension(ReplicaSet.class);
@@ -138,7 +138,7 @@ public final class ReplicaSet implements ObjectExtension {
     /**
      * Prepares the standbys once the primary is recovered.
      *
-     * @param comesBack whether it has loaded a saved state
+     * @param comesBack whether the primary has loaded a saved state
      */
     @Override
     public void recovered(boolean comesBack) {
@@ -163,7 +163,7 @@ public final class ReplicaSet implements ObjectExtension {
 
     /**
      * Loads the newest checkpoint into the warm standbys, while calls continue. Called by the thread that has written
-     * it.
+     * the checkpoint.
      */
     public void ship() {
         for (int i = 0; standby == Standby.WARM && i < all.size(); i++) {
@@ -298,7 +298,7 @@ public final class ReplicaSet implements ObjectExtension {
         return votes || owedBytes <= 0;
     }
 
-    /** A copy of the state of a replica, and of values that may refer to it. */
+    /** Returns a copy of the state of a replica, and of values that may refer to that state. */
     StateImage image(Replica replica, @Nullable Object... values) {
         StateImage[] taken = new StateImage[1];
         replica.apart(() -> taken[0] =

@@ -7,7 +7,10 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Calls on a {@link ReplicatedObject} within an open scope, which can still roll them back. For the lock's holder. */
+/**
+ * Tentative calls on a {@link ReplicatedObject} within an open scope, which can still roll them back. Used by the
+ * holder of the object's lock.
+ */
 final class ReplicaTrial implements ReplicatedStore.Trial {
     private final ReplicatedObject replica;
     private final ReplicaParts parts;

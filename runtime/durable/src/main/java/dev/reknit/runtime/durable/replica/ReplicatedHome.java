@@ -62,7 +62,10 @@ public final class ReplicatedHome implements ObjectHome {
         }
     }
 
-    /** A method of its own, so that the collector finds no reference on the stack. */
+    /**
+     * Returns whether an instance keeps holding an identity. This is a separate method, so that the garbage collector
+     * finds no reference to the instance on the stack.
+     */
     private boolean isHeld(Identity identity) {
         ReplicatedObject holder = find(identity);
         Activation activation = Activation.of(identity);

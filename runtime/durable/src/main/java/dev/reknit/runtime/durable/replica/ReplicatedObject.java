@@ -67,10 +67,13 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
 
     private @Nullable CheckpointGate trials;
 
-    /** Why it rejects calls; null while it is in use. */
+    /** The reason why the object rejects calls; null while it is in use. */
     private volatile @Nullable String released;
 
-    /** Whether a container has constructed it, and it is still unused. It may be a proxy for another instance. */
+    /**
+     * Whether a container has constructed the object, and the object is still unused. It may be a proxy for another
+     * instance.
+     */
     private volatile boolean provisional;
 
     /** The key and factory of the latest lookup; null if it was never obtained by key. */
@@ -101,9 +104,9 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     }
 
     /**
-     * Takes control of a constructed object. It has yet to {@linkplain ReplicatedStore#join join} its store.
+     * Takes control of a constructed object. The result has yet to {@linkplain ReplicatedStore#join join} its store.
      *
-     * @throws IllegalStateException if its class cannot be replicated
+     * @throws IllegalStateException if the object's class cannot be replicated
      */
     public static ReplicatedObject construct(
             Object self, DurableClass type, Identity identity, ReplicatedStore store, Environment environment) {
@@ -174,19 +177,22 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         return provisional;
     }
 
-    /** Records how to construct its successor, in case another member removes the object. */
+    /** Records how to construct the object's successor, in case another member removes the object. */
     public void obtainedByKey(Object key, Function<Object, ?> by) {
         provisional = false;
         lookupKey = key;
         factory = by;
     }
 
-    /** Returns the size of the state that it last loaded or saved. */
+    /** Returns the size of the state that was last loaded or saved. */
     public int stateBytes() {
         return stateBytes;
     }
 
-    /** Returns whether its constructor has set final fields to other values than the last loaded state has. */
+    /**
+     * Returns whether the object's constructor has set final fields to values that differ from those in the last loaded
+     * state.
+     */
     boolean finalFieldsDiffer() {
         return finalFieldsDiffer;
     }
@@ -197,7 +203,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
 
     /** Detaches the instance from its store, so that another can be constructed. */
     public void release() {
-        lock.refuse(REFUSED); // Waits for readers, and detects a deadlock with one.
+        lock.refuse(REFUSED); // Waits for readers, and detects a deadlock with a reader.
         store.leave(this);
         close("was released; construct another object, which gets the current state");
     }
@@ -469,7 +475,9 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             }
             checkFinalFields(decoding.differingFinalFields());
             stateBytes = state.length;
-            parts.keeper().retire(); // Not earlier: filling the parts of a retired keeper is reported as a lost write.
+            parts.keeper()
+                    .retire(); // Retire the keeper only now: filling the parts of a retired keeper is reported as a
+                               // lost write.
             parts = new ReplicaParts(self, identity, types);
             parts.watchAll();
             parts.fingerprints().loadLabels(image.labels(), decoding);
@@ -521,7 +529,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         }
     }
 
-    /** {@code Inventory "main"}. */
+    /** Returns the object's identity, such as {@code Inventory "main"}. */
     @Override
     public String toString() {
         return identity.toString();

@@ -30,7 +30,10 @@ public final class StandIn {
         this.environment = environment;
     }
 
-    /** Takes a newly constructed object if this thread is constructing it as a stand-in; returns whether it did. */
+    /**
+     * Claims a newly constructed object if this thread is constructing it as a stand-in. Returns whether the object was
+     * claimed.
+     */
     public static boolean takes(Object self, DurableClass type) {
         StandIn current = CURRENT.get();
         if (current == null || current.replica != null || !current.identity.equals(type.identityIfAny(self))) {
@@ -49,7 +52,10 @@ public final class StandIn {
         }
     }
 
-    /** Returns whether the construction involved no other durable object. Otherwise it should not be repeated. */
+    /**
+     * Returns whether the construction involved no other durable object. A construction that involved one should not be
+     * repeated.
+     */
     public boolean isSelfContained() {
         return selfContained;
     }
@@ -59,7 +65,7 @@ public final class StandIn {
         return with(construction, constructed -> replay(constructed, saved));
     }
 
-    /** Constructs the instance for one task; returns null if either fails. */
+    /** Constructs the instance and runs one task on it. Returns null if the construction or the task fails. */
     public <T> @Nullable T with(Callable<?> construction, Function<ReplicatedObject, @Nullable T> task) {
         CURRENT.set(this);
         try {

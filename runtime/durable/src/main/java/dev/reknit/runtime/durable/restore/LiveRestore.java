@@ -84,8 +84,8 @@ public final class LiveRestore {
     }
 
     /**
-     * Locks all known objects. It waits for one lock only while it holds no other, since a transaction may lock them in
-     * any order.
+     * Locks all known objects. Waits for a lock only while holding no other, since a transaction may lock the objects
+     * in any order.
      */
     private List<DurableObject> lock() {
         List<DurableObject> order =

@@ -22,7 +22,8 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One object in a {@link LiveRestore}, which holds its lock and calls these methods in the order of their declaration.
+ * One object in a {@link LiveRestore}. The restore holds the object's lock, and calls these methods in the order of
+ * their declaration.
  */
 final class RestoredObject implements ReplayListener {
     private final DurableObject durable;

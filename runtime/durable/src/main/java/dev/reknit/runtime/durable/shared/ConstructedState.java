@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resets an object before it is reloaded, where recovery expects one that was just constructed. A transient field may
- * cache a value of the old state. Thread-safe.
+ * Resets an object before it is reloaded, because recovery expects a newly constructed object. For example, a transient
+ * field may cache a value of the old state. Thread-safe.
  */
 final class ConstructedState {
     private static final ClassValue<List<Field>> UNSAVED = new ClassValue<>() {
@@ -41,7 +41,7 @@ final class ConstructedState {
     /** The values right after the first recovery; null before that, and once the factory has returned. */
     private @Nullable Object @Nullable [] recovered;
 
-    /** A log of commands may begin at the constructed state, without a checkpoint. */
+    /** An image of the constructed state, since a log of commands may begin at that state, without a checkpoint. */
     private final @Nullable StateImage image;
 
     ConstructedState(DurableObject durable, Object self) {

@@ -30,7 +30,11 @@ final class MovableClasses {
 
     private MovableClasses() {}
 
-    /** @throws IllegalArgumentException if the class has a method that cannot be guarded */
+    /**
+     * Guards the methods of a class.
+     *
+     * @throws IllegalArgumentException if the class has a method that cannot be guarded
+     */
     static void guard(Class<?> type) {
         GUARDED.get(type);
     }

@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
  * The state of a {@link SharedObject} in memory, and the image that it was recovered from. A reload keeps the Java
  * object, and recovers it under a new {@link DurableObject}.
  *
- * <p>{@code Checkpoints.get} returns a cached object without asking the database. So if a reload finds the object
- * removed, and it was requested since it was last seen, it starts again from its factory. Otherwise it ends.
+ * <p>{@code Checkpoints.get} returns a cached object without asking the database. So if a reload finds that the object
+ * was removed, and the object has been requested since it was last seen in the database, it starts again from its
+ * factory. Otherwise the removed object is closed permanently.
  *
- * <p>Any thread may read it. Changes need the object's lock.
+ * <p>Any thread may read this copy. Changes need the object's lock.
  */
 final class ObjectCopy {
     private final SharedHome home;
@@ -42,7 +43,7 @@ final class ObjectCopy {
     private volatile DurableObject durable;
     private volatile Image image;
 
-    /** Not null from the beginning of a reload until one has succeeded. */
+    /** The image that is being loaded. Not null from the beginning of a reload until a reload has succeeded. */
     private volatile @Nullable Image loading;
 
     private volatile @Nullable Object key;
@@ -132,7 +133,7 @@ final class ObjectCopy {
         return object.context().store().hasAnythingOf(object.identity());
     }
 
-    /** Returns the state of a new object; null if this one has to end instead. */
+    /** Returns the state of a newly constructed object; null if this object must be closed permanently instead. */
     private @Nullable StateImage constructAgain() {
         Function<Object, ?> known = factory;
         if (known == null || (wasSaved && requests.get() == confirmedRequests.get())) {

@@ -8,9 +8,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps the getters of one object apart from its reloads, during which its collections are empty. Unlike a read lock, a
- * pin is suspended while its thread waits for a shared object, whose reload may be waiting for that pin. The getter then
- * sees a change, as it would after a concurrent call. Thread-safe.
+ * Keeps the getters of one object from running during its reloads, when its collections are empty. Unlike a read lock,
+ * a pin is suspended while its thread waits for a shared object, whose reload may be waiting for that pin. The getter
+ * then sees a change, as it would after a concurrent call. Thread-safe.
  */
 final class Pins {
     private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
@@ -29,9 +29,9 @@ final class Pins {
         int firstActive;
     }
 
-    /** Adds a pin of this thread; false while the object is being reloaded. */
+    /** Adds a pin for this thread. Returns false while the object is being reloaded. */
     boolean tryPin() {
-        count.incrementAndGet(); // First: a reload announces itself, and then reads the count.
+        count.incrementAndGet(); // Increment first, because a reload sets its flag and then reads the count.
         if (reloading) {
             count.decrementAndGet();
             return false;
@@ -51,7 +51,7 @@ final class Pins {
         return thread.pinned.lastIndexOf(this) >= thread.firstActive;
     }
 
-    /** Runs a task that may wait for a shared object, or reload one. */
+    /** Suspends this thread's pins while it runs a task that may wait for a shared object, or reload one. */
     static void suspendedFor(Runnable task) {
         OfThread thread = OF_THREAD.get();
         int before = thread.firstActive;
@@ -80,7 +80,10 @@ final class Pins {
         return isFree;
     }
 
-    /** Runs a reload once the running getters have ended, and holds back new ones; false if that takes too long. */
+    /**
+     * Runs a reload once the running getters have ended, and holds back new getters. Returns false if the wait times
+     * out.
+     */
     boolean exclusively(long limitNanos, Runnable reload) {
         reloading = true;
         try {
@@ -94,12 +97,15 @@ final class Pins {
         }
     }
 
-    /** Waits for the end of a running reload, which has a limit of its own. */
+    /** Waits for the end of a running reload. The wait has no timeout, since the reload has its own. */
     void awaitReload() {
         await(() -> !reloading, Long.MAX_VALUE);
     }
 
-    /** Waits until a condition holds; false if that takes too long. Preserves an interrupt, but ignores it. */
+    /**
+     * Waits until a condition holds. Returns false on timeout. An interrupt does not end the wait, but the interrupt
+     * status is preserved.
+     */
     static boolean await(BooleanSupplier condition, long limitNanos) {
         long began = System.nanoTime();
         boolean interrupted = false;

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 public final class Semaphores {
     private Semaphores() {}
 
-    /** Takes a permit; false if none is free within a time. */
+    /** Acquires a permit. Returns false if none becomes available within the given time. */
     public static boolean await(Semaphore permits, long nanos) {
         long began = System.nanoTime();
         boolean interrupted = false;

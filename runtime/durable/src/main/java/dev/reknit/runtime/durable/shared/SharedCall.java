@@ -20,7 +20,7 @@ final class SharedCall implements Residence.Completion {
     private final @Nullable AtomicUnit unit;
     private final List<Rows> stores = new ArrayList<>(1);
 
-    /** An object as the call has found it. */
+    /** An object and its condition at the time when the call locked it. */
     private record Locked(SharedObject object, Image image, long writes, boolean hadUnlogged) {}
 
     SharedCall(@Nullable AtomicUnit unit) {
@@ -28,7 +28,7 @@ final class SharedCall implements Residence.Completion {
         OPEN.get()[0]++;
     }
 
-    /** Returns that of this thread's outermost call, which completes it. */
+    /** Returns the instance for this thread's outermost call. The outermost call completes the instance. */
     static SharedCall ofThread() {
         if (Residence.Completion.current() instanceof SharedCall running) {
             return running;
@@ -88,7 +88,7 @@ final class SharedCall implements Residence.Completion {
         /** Whether the transaction was asked to write the images. */
         private boolean isSent;
 
-        /** Whether the images have the state of the objects, and the database has that of the images. */
+        /** Whether the images contain the state of the objects, and the database contains the state of the images. */
         private boolean isCommitted;
 
         private Rows(VersionedStore store) {
@@ -106,7 +106,10 @@ final class SharedCall implements Residence.Completion {
             objects.add(new Locked(object, image, image.writes(), object.hasUnlogged()));
         }
 
-        /** Commits, unless that was attempted. Only writes, if the rows are locked in the application's transaction. */
+        /**
+         * Commits, unless a commit was already attempted. If the rows are locked in the application's transaction,
+         * writes the images without committing.
+         */
         void send() {
             if (!isSent) {
                 isSent = true;
@@ -137,7 +140,7 @@ final class SharedCall implements Residence.Completion {
             if (unit == null) {
                 objects.forEach(each -> each.object.logUnlogged());
             } else if (unit.size() > 0) {
-                return; // The unit has committed elsewhere, and nothing may fail it now.
+                return; // The unit has committed elsewhere, so nothing may make it fail now.
             }
             send();
             isCommitted = true;

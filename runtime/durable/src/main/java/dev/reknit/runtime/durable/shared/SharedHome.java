@@ -51,9 +51,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects that this process has of one shared store, each with a {@link DurableStore} of its own. An object from
- * {@code Checkpoints.get} is a {@link SharedObject}, of which every process may have a copy. This process owns any other,
- * from its construction until it is released or collected. They share threads, meters and one view. Thread-safe.
+ * This process's objects of one shared store, each with a {@link DurableStore} of its own. An object from
+ * {@code Checkpoints.get} is a {@link SharedObject}, of which every process may have a copy. Any other object is owned
+ * by this process, from its construction until it is released or collected. All these objects share threads, meters and
+ * one view. Thread-safe.
  */
 public final class SharedHome extends StoreHome implements Viewed {
     private static final int THREADS = 16;
@@ -78,13 +79,15 @@ public final class SharedHome extends StoreHome implements Viewed {
     private final Cache<Identity, ReentrantLock> locks =
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
 
-    /** Each stays for as long as the application or the cache refers to its object. */
+    /**
+     * The copies of shared objects. Each copy stays for as long as the application or the cache refers to its object.
+     */
     private final Cache<Identity, SharedObject> copies =
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
 
     private volatile boolean closed;
 
-    /** An object that this process owns. It must not keep that reachable. */
+    /** An object that this process owns. This entry must not keep the object reachable. */
     private static final class Held {
         final DurableStore store;
         final Ownership ownership;
@@ -312,7 +315,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         }
     }
 
-    /** Returns a task that releases an object if it is unused. It refers to no object. */
+    /** Returns a task that releases an object if it is unused. The task holds no reference to the object. */
     private Runnable releaseTask(Identity identity) {
         return () -> {
             if (isUnused(identity)) {
@@ -346,7 +349,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         return known != null;
     }
 
-    /** Lets the next process have the object. */
+    /** Releases this process's ownership of an unused object, so that another process can acquire it. */
     @Override
     public void released(Identity identity) {
         releaseIfUnused(identity);
@@ -457,7 +460,10 @@ public final class SharedHome extends StoreHome implements Viewed {
                 0));
     }
 
-    /** A copy does not fail: its next call reloads it. */
+    /**
+     * Returns whether the store of an owned object has failed. Copies do not count, since the next call on a copy
+     * reloads it.
+     */
     private boolean hasFailed() {
         return held.values().stream().anyMatch(each -> each.store.store().failure() != null);
     }

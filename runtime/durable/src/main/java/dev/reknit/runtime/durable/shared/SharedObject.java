@@ -108,7 +108,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         });
     }
 
-    /** The waiter lets a thread find a deadlock that also involves locks of this process. */
+    /** Locks the object's row. The waiter lets a thread detect a deadlock that also involves locks of this process. */
     private Version lockRow(SharedCall call, long limitNanos) {
         long began = System.nanoTime();
         boolean queues = call.holdsNothing();
@@ -129,7 +129,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
     }
 
-    /** The caller holds the lock. */
+    /** Reloads the copy unless it has the given version. The caller holds the lock. */
     private void update(Version version, long requests) {
         if (!copy.hasEnded() && !version.isIn(copy.image())) {
             if (!pins.exclusively(store.timeoutNanos(), () -> copy.reload(version.open()))) {
@@ -203,7 +203,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return copy.durable().unsaved().pending().hasUnlogged();
     }
 
-    /** Logs the changes that no journaled call has, because another process may have the next call. */
+    /** Logs the changes that no journaled call has recorded, because another process may run the next call. */
     void logUnlogged() {
         if (hasUnlogged() && copy.findChanges(false)) {
             copy.durable().calls().save();
@@ -276,7 +276,10 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return version;
     }
 
-    /** A call that has the lock reloads by itself, and may be waiting for this thread afterwards. */
+    /**
+     * Reloads the object, unless its image is replaced while this thread waits for the lock. A call that holds the lock
+     * reloads by itself, and may be waiting for this thread afterwards.
+     */
     private void reloadUnlessReplaced(Image known, Version version, long requests) {
         if (!Pins.await(() -> copy.image() != known || lock.tryLock(), store.timeoutNanos())) {
             throw stillHeld();
@@ -297,7 +300,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     @Override
     public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean needed) {
         if (reason == CheckpointReason.ASKED && isRetained() && UndoLog.current() == null) {
-            checkpoint(reason, needed); // The caller waits for it with the row locked.
+            checkpoint(reason, needed); // The caller waits for the checkpoint with the row locked.
             return CompletableFuture.completedFuture(null);
         }
         if (reason == CheckpointReason.LOG_SIZE && fileRequested.getAndSet(true)) {
@@ -379,7 +382,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     }
 
     /**
-     * Commits the records that were appended after the transaction, and then runs a task. Any later call does so too.
+     * Commits the records that were appended after the transaction, and then runs a task. Any later call would also
+     * commit those records.
      */
     void commitLater(Runnable then) {
         BACKGROUND.execute(() -> {

@@ -11,17 +11,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shared store whose database arbitrates between processes. Nobody owns an object between calls: each process has an
- * {@link Image} of it, a call locks the object's row, and a read compares the row's version with that of the image.
+ * A shared store whose database arbitrates between processes. No process owns an object between calls: each process has
+ * an {@link Image} of it, a call locks the object's row, and a read compares the row's version with that of the image.
  *
- * <p>All methods throw a {@link StoreException} if the database stays unavailable, or another process keeps the object
- * that it has constructed with {@code new}. Thread-safe, except for {@link Transaction}.
+ * <p>All methods throw a {@link StoreException} if the database stays unavailable, or if another process has
+ * constructed the object with {@code new} and still owns it. Thread-safe, except for {@link Transaction}.
  */
 public interface VersionedStore extends SharedStore {
     /**
      * An object, with the facts about its class that the store needs.
      *
-     * @param formerNames of the class; a state under one of them moves to the current name
+     * @param formerNames the former names of the class; a state under one of them moves to the current name
      */
     record Subject(Member member, List<String> formerNames, boolean hasOutbox) {}
 
@@ -101,7 +101,7 @@ public interface VersionedStore extends SharedStore {
         /** Adds the image of a locked version, whose writes this transaction commits. */
         void add(Version locked, Image image);
 
-        /** Returns the application's transaction if the rows are locked in that; otherwise null. */
+        /** Returns the application's transaction if the rows are locked in that transaction; otherwise null. */
         @Nullable
         OuterTransaction outer();
 
@@ -130,7 +130,7 @@ public interface VersionedStore extends SharedStore {
         /**
          * Records a delivery attempt with the commit, unless another process has recorded one since the claim.
          *
-         * @param failures of the next message; 0 if the claimed one has left the queue
+         * @param failures the failure count of the next message; 0 if the claimed message has left the queue
          * @param delayNanos the backoff; 0 keeps the claim for the next message
          * @return false if the claim is out of date
          */
@@ -144,7 +144,10 @@ public interface VersionedStore extends SharedStore {
         void close();
     }
 
-    /** A commit got no answer. Its cause is an {@link OutcomeUnknownException}, so that no policy repeats the call. */
+    /**
+     * Thrown when a commit receives no answer. The cause is an {@link OutcomeUnknownException}, so that no policy
+     * repeats the call.
+     */
     final class CommitUnknownException extends StoreException {
         private static final long serialVersionUID = 1;
 
