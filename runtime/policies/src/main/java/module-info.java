@@ -1,5 +1,9 @@
-/** Policies about calls, for woven code and for guards without weaving; events, metrics and configuration. */
-@SuppressWarnings("module") // Its siblings are compiled after it.
+/**
+ * Provides the policies that guard calls, both for woven code and for guards without weaving, together with events,
+ * metrics and configuration.
+ */
+@SuppressWarnings(
+        "module") // Suppresses warnings about the sibling modules named here, which are compiled after this module.
 module dev.reknit.policies {
     requires transitive dev.reknit;
     requires com.github.benmanes.caffeine;
@@ -8,7 +12,7 @@ module dev.reknit.policies {
     requires org.slf4j;
     requires static org.jspecify;
 
-    // Woven code calls these two, applications and extensions the first as well.
+    // Woven code calls both of these packages. Applications and extensions also use the first.
     exports dev.reknit.runtime;
     exports dev.reknit.runtime.redundancy;
 
@@ -45,7 +49,7 @@ module dev.reknit.policies {
     uses dev.reknit.runtime.context.ContextCarrier;
     uses dev.reknit.runtime.lock.LeaseStoreProvider;
 
-    // Its own policies and observers are named in code, see Parts.
+    // This module's own policies and observers are not declared as services, but listed in code; see Parts.
     provides dev.reknit.runtime.PackageOpener with
             dev.reknit.runtime.PoliciesOpener;
 }

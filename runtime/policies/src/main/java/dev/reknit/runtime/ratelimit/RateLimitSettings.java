@@ -14,9 +14,10 @@ import dev.reknit.runtime.time.Nanos;
  */
 record RateLimitSettings(int value, long windowNanos, long minSpacingNanos, RateLimitType type) {
     /**
-     * Reads an annotation.
+     * Reads the settings from an annotation.
      *
-     * @throws IllegalArgumentException if {@link RateLimitNumbers#violations()} finds a number out of range; names all
+     * @throws IllegalArgumentException if {@link RateLimitNumbers#violations()} finds a number out of range; the
+     *     message lists all violations
      */
     static RateLimitSettings of(RateLimit limit) {
         Violation.refuseAny(RateLimitNumbers.of(limit).violations(), "RateLimit", "");

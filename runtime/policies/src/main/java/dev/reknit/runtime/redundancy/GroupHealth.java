@@ -73,7 +73,8 @@ final class GroupHealth {
         if (!record.troubled) {
             return;
         }
-        // Cleared before the records, whereas a failure sets it after them, so that a concurrent failure is not missed.
+        // A success clears this flag before updating the records, whereas a failure sets it after updating them, so a
+        // concurrent failure is not missed.
         record.troubled = false;
         record.lifeline.works(now());
         if (ejections.succeeded(record.instance())) {

@@ -25,7 +25,7 @@ record HealthSettings(
                 redundant.panicPercent());
     }
 
-    /** How long the n-th ejection in succession lasts. */
+    /** Returns the duration of the n-th consecutive ejection. */
     long ejectionNanos(int n) {
         return ejectionNanos > maxEjectionNanos / n ? maxEjectionNanos : ejectionNanos * n;
     }
@@ -35,7 +35,7 @@ record HealthSettings(
         return (int) ((long) groupSize * maxEjectedPercent / 100);
     }
 
-    /** Whether too few instances of a group are in use to leave the others out. */
+    /** Returns whether so few instances of a group are in use that the ejected instances must receive calls too. */
     boolean panics(int inUse, int groupSize) {
         return 100L * inUse < (long) panicPercent * groupSize;
     }

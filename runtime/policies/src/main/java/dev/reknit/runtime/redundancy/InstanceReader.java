@@ -22,7 +22,7 @@ record InstanceReader(Source source, Class<?> type) {
     private static final Class<?> FEW = List.of(1).getClass();
     private static final Class<?> MANY = List.of(1, 2, 3).getClass();
 
-    /** Whether something is a list that never changes. */
+    /** Returns whether a value is an immutable JDK list, whose elements never change. */
     static boolean isFixed(Object given) {
         return given.getClass() == MANY || given.getClass() == FEW;
     }

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the stateful instances of a voting group in the same state. Calls are made one at a time. An instance that has
- * dissented, failed, missed a call or joined receives the state of the last majority before it votes.
+ * dissented, failed, missed a call or just joined receives the state of the last majority before it votes.
  *
- * <p>A call without a majority cannot be rolled back, and no state is trusted after it until there is a majority again.
- * If most instances have not executed that call, they will form the next majority. Otherwise, those that have not
- * executed it catch up on it first. Thread-safe.
+ * <p>A call without a majority cannot be rolled back, so after such a call no instance's state is trusted until there
+ * is a majority again. If most instances did not execute that call, they will form the next majority. Otherwise, the
+ * instances that did not execute the call first catch up by executing it. Thread-safe.
  */
 final class Lockstep {
     private static final int MAX_MISSED = 100;
@@ -66,7 +66,7 @@ final class Lockstep {
         return disputed;
     }
 
-    /** An instance with the state of the majority; null if there is none. */
+    /** Returns an instance that has the state of the majority, or null if there is none. */
     @Nullable
     MemberRecord donor(Roster roster) {
         if (witness == null && roster.records().stream().allMatch(each -> each.behind)) {

@@ -39,7 +39,10 @@ record MemberId(String name, int seed, boolean anonymous) {
         }
     }
 
-    /** Records, Lombok, Kotlin and IDEs write {@code name=value}; Scala and Groovy write {@code Type(value)}. */
+    /**
+     * Returns whether a text looks like a generated list of fields. Records, Lombok, Kotlin and IDEs write
+     * {@code name=value}; Scala and Groovy write {@code Type(value)}.
+     */
     private static boolean listsFields(Object described, String text) {
         return !(described instanceof CharSequence || described instanceof URI)
                 && (text.contains("=")

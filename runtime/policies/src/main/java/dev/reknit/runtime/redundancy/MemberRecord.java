@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberRecord {
     /**
-     * After this time without a new value, half of a measured latency is forgotten, so that a slow instance is tried
-     * again.
+     * The half-life of a measured latency while no new value arrives. The decay ensures that a slow instance is
+     * eventually tried again.
      */
     private static final double HALF_LIFE_NANOS = 10e9;
 
@@ -24,7 +24,7 @@ final class MemberRecord {
     /** The share of calls that an instance gets when it begins to warm up. */
     private static final double COLD = 0.1;
 
-    /** The calls that are going on. */
+    /** The number of calls in progress. */
     final AtomicInteger running = new AtomicInteger();
 
     /** Limits the calls that were abandoned and still hold a thread. */
@@ -35,19 +35,22 @@ final class MemberRecord {
 
     final AtomicInteger failures = new AtomicInteger();
 
-    /** Whether a probe says that it is down. */
+    /** Whether probes have found the instance down. */
     volatile boolean down;
 
-    /** Whether it still waits for its first successful probe. */
+    /** Whether the instance is still waiting for its first successful probe. */
     volatile boolean starting;
 
-    /** Whether an earlier roster had it. */
+    /** Whether the instance was part of an earlier roster. */
     volatile boolean listed;
 
-    /** Whether a probe of it has ended. */
+    /** Whether at least one probe of the instance has completed. */
     volatile boolean probed;
 
-    /** Whether its next success must be recorded: it is new, or it or its pool has failed. */
+    /**
+     * Whether the instance's next success must be recorded, because the instance is new, or because the instance or its
+     * pool has failed.
+     */
     volatile boolean troubled = true;
 
     private final Object instance;
@@ -56,7 +59,7 @@ final class MemberRecord {
     private volatile double latencyNanos;
     private volatile long measuredAt;
 
-    /** When it joined or returned, if it is still to be spared. */
+    /** The time at which the instance joined or returned. Meaningful only while the instance is warming up. */
     private volatile long warmingSince;
 
     private volatile boolean warming;
@@ -64,16 +67,16 @@ final class MemberRecord {
 
     private @Nullable Pulse pulse;
 
-    /** When it failed and came back. */
+    /** The history of the instance's failures and recoveries. */
     final Lifeline lifeline;
 
     /** The totals to which the lifeline contributes; null until it is registered. */
     volatile PoolLifelines.@Nullable Line line;
 
-    /** Whether it lacks the state of the others, where instances have one. */
+    /** Whether a stateful instance is out of date with respect to the other instances. */
     volatile boolean behind;
 
-    /** The calls without a majority that it has to catch up on. */
+    /** The calls without a majority that the instance still has to execute to catch up. */
     final Queue<CapturedContext.Task> missed = new ConcurrentLinkedQueue<>();
 
     MemberRecord(Object instance, MemberId id, @Nullable DiscoveredMember discovered, long since) {
@@ -95,12 +98,12 @@ final class MemberRecord {
         return id.name();
     }
 
-    /** Returns whether its probes, if any, allow calls. */
+    /** Returns whether the instance's probes, if any, allow calls. */
     boolean isUp() {
         return !down && !starting;
     }
 
-    /** Returns whether Reknit closes it when it leaves. */
+    /** Returns whether Reknit closes the instance when it leaves the pool. */
     boolean isOwned() {
         return discovered != null && discovered.isOwned();
     }
@@ -168,13 +171,13 @@ final class MemberRecord {
         return known == 0 ? 0 : known * Math.pow(0.5, (now - measuredAt) / HALF_LIFE_NANOS);
     }
 
-    /** Starts the warm-up, during which it gets fewer calls. */
+    /** Starts the warm-up, during which the instance receives fewer calls. */
     void warmUp(long now) {
         warmingSince = now;
         warming = true;
     }
 
-    /** The share of its usual calls that it gets, from {@value #COLD} to 1. */
+    /** Returns the fraction of its usual calls that the instance currently receives, from {@value #COLD} to 1. */
     double warmth(long lastsNanos, long now) {
         if (!warming) {
             return 1;

@@ -220,7 +220,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
         return known != null || closed ? null : startRead(environment, true);
     }
 
-    /** Brings the next refresh forward. */
+    /** Records that a member has failed, which makes the next refresh happen sooner. */
     void memberFailed(Environment environment) {
         suspect = true;
         refreshIfDue(environment);
@@ -234,7 +234,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
         }
     }
 
-    /** Keeps the list fresh between calls. Not in virtual time, where a test must leave no timer behind. */
+    /** Keeps the list up to date between calls. Not used in virtual time, because a test must leave no timer behind. */
     private static void keepFresh(WeakReference<Members<?>> reference, Environment environment) {
         Members<?> members = reference.get();
         if (members != null && !members.closed && environment.scheduler() == SystemTime.INSTANCE) {

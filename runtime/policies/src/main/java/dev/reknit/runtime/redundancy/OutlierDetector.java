@@ -48,13 +48,16 @@ final class OutlierDetector {
     /** By identity. Guarded by this. */
     private final Map<Object, Entry> entries = new IdentityHashMap<>();
 
-    /** The group that is known to contain all entries; null if that must be checked again. Guarded by this. */
+    /**
+     * The group that is known to contain the instances of all entries; null if this must be checked again. Guarded by
+     * this.
+     */
     private Object @Nullable [] latest;
 
     /** Whether there are no entries; read without the lock. */
     private volatile boolean clean = true;
 
-    /** Whether an instance is ejected, on trial or awaits it. Guarded by this. */
+    /** Whether any instance is ejected, on trial, or awaiting its trial. Guarded by this. */
     private boolean anyEjected;
 
     /** Whether too few instances are in use, and whether that is yet to be reported. Guarded by this. */
@@ -76,7 +79,8 @@ final class OutlierDetector {
         int failures;
 
         /**
-         * How many ejections followed one another; above 0 it is ejected, on trial or awaits it.
+         * The number of consecutive ejections. If it is above 0, the instance is ejected, on trial, or awaiting its
+         * trial.
          */
         int ejections;
 
@@ -86,8 +90,8 @@ final class OutlierDetector {
         boolean onTrial;
 
         /**
-         * Whether the instance would have been ejected but for the limit on the ejected share, and until when others
-         * are preferred.
+         * Whether the instance was demoted instead of ejected because the ejected share is at its limit, and the time
+         * until which other instances are preferred.
          */
         boolean demoted;
 
@@ -147,7 +151,9 @@ final class OutlierDetector {
      */
     record Snapshot(int[] fit, BitSet trials, long validNanos) {}
 
-    /** Returns what {@link #choose} would pick from, so that calls can choose without the lock. */
+    /**
+     * Returns the candidates that {@link #choose} would pick from, so that calls can choose without taking the lock.
+     */
     synchronized Snapshot snapshot(Object[] group, boolean[] excluded, boolean[] down, long now) {
         int[] fit = preferred(group, fit(group, excluded, down, now), now);
         BitSet trials = new BitSet();
@@ -214,7 +220,8 @@ final class OutlierDetector {
     }
 
     /**
-     * Chooses all instances that are fit, as {@link #choose} does for one; all that were not tried if none of them is.
+     * Chooses all fit instances, by the same rules as {@link #choose}. If no instance is fit, chooses all untried
+     * instances.
      */
     synchronized int[] chooseAll(Object[] group, boolean[] tried, boolean[] down, long now) {
         int[] fit = fit(group, tried, down, now);
@@ -279,7 +286,7 @@ final class OutlierDetector {
         return began;
     }
 
-    /** Records a success; whether it returns the instance from an ejection. */
+    /** Records a success, and returns whether it ends the instance's ejection. */
     synchronized boolean succeeded(Object instance) {
         Entry entry = entries.get(instance);
         if (entry == null || entry.firm) {
@@ -291,7 +298,7 @@ final class OutlierDetector {
         return entry.ejections > 0;
     }
 
-    /** Records a failure; the ejection that it leads to, or null. */
+    /** Records a failure, and returns the resulting ejection, or null if the instance is not ejected. */
     synchronized @Nullable Ejection failed(Object instance, Object[] group, long now) {
         Entry entry = findOrAdd(instance, group);
         entry.failures++;
@@ -332,7 +339,7 @@ final class OutlierDetector {
         return new Ejection(entry.failures, nanos, group.length - away - 1);
     }
 
-    /** Records that a call ended without saying anything about its instance. */
+    /** Records that a call ended with neither a success nor a failure of its instance. */
     synchronized void undecided(Object instance, long now) {
         Entry entry = entries.get(instance);
         if (entry != null && entry.onTrial) {
@@ -342,7 +349,7 @@ final class OutlierDetector {
         }
     }
 
-    /** Ends the consecutive failures of an instance, without deciding a trial. */
+    /** Resets the count of an instance's consecutive failures, without deciding a trial. */
     synchronized void responded(Object instance, long now) {
         Entry entry = entries.get(instance);
         if (entry != null && entry.ejections == 0) {

@@ -18,15 +18,16 @@ import org.jspecify.annotations.Nullable;
  */
 record OwnerMethod(Invoker invoker, Class<?> parameter, Method method) {
     /**
-     * Finds it.
+     * Looks up the method with the given name.
      *
      * @param place the field and its attribute, for messages
-     * @param shape how it is declared, for messages
-     * @param parameters how many parameters it has, all of one type
-     * @param result which results fit
+     * @param shape the expected declaration of the method, for messages
+     * @param parameters the number of parameters, which all have the same type
+     * @param result tests whether a return type is acceptable
      * @param ofStatic whether the annotated field is static
-     * @return null if the name is empty
-     * @throws IllegalArgumentException if there is none, or it needs an object and there is none
+     * @return the method, or null if the name is empty
+     * @throws IllegalArgumentException if there is no such method, or if it is an instance method and the field is
+     *     static
      */
     static @Nullable OwnerMethod find(
             MethodHandles.Lookup lookup,

@@ -13,7 +13,10 @@ package dev.reknit.runtime.redundancy;
 final class PhiDetector {
     private static final double SMOOTHING = 0.05;
 
-    /** The deviation is taken to be at least this share of the mean: few samples look more regular than they are. */
+    /**
+     * The minimum deviation, as a fraction of the mean. It is needed because a small sample looks more regular than the
+     * heartbeats really are.
+     */
     private static final double MIN_DEVIATION = 0.1;
 
     private double mean;

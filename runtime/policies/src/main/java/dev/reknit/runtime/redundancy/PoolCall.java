@@ -26,7 +26,7 @@ final class PoolCall implements PooledMethod.Call, Layer {
     /** The member of the running or next attempt; null if there is none. */
     private @Nullable Choice current;
 
-    /** The rejection of the first result, which is found before there is a run. */
+    /** The rejection of the first result. It is kept here because the result is checked before the run is created. */
     private @Nullable FailedAttempt rejection;
 
     private @Nullable CompletableFuture<?> pendingMembers;

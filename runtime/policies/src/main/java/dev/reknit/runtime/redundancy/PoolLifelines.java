@@ -25,7 +25,7 @@ final class PoolLifelines {
     private final Set<String> absent = new LinkedHashSet<>();
     private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
 
-    /** One lifeline, which counts until it is ended or its group is collected. */
+    /** One lifeline, which contributes to the totals until it is ended or its group is garbage collected. */
     final class Line extends WeakReference<Object> {
         private final Subject subject;
         private final Lifeline lifeline;
@@ -65,7 +65,7 @@ final class PoolLifelines {
         this.environment = environment;
     }
 
-    /** Counts a lifeline of a group under a name from now on. */
+    /** Adds a group's lifeline to the totals that are kept under the given name. */
     synchronized Line add(String name, Object group, Lifeline lifeline) {
         sweep();
         absent.remove(name);

@@ -24,9 +24,9 @@ record ProbePlan(Invoker invoker, long intervalNanos, long timeoutNanos, int ris
             List.of(boolean.class, void.class, InetSocketAddress.class, URI.class);
 
     /**
-     * The probe of an interface; null if it has none.
+     * Returns the probe plan of an interface, or null if the interface has no probe.
      *
-     * @throws IllegalArgumentException if it is not as it must be
+     * @throws IllegalArgumentException if the probe is declared incorrectly
      */
     static @Nullable ProbePlan of(MethodHandles.Lookup lookup, Class<?> type) {
         Method[] probes = Arrays.stream(type.getMethods())
@@ -90,7 +90,7 @@ record ProbePlan(Invoker invoker, long intervalNanos, long timeoutNanos, int ris
     }
 
     private static void connect(InetSocketAddress address, int millis) throws IOException {
-        // An address that was resolved once may have moved since.
+        // Resolve the host name for each probe, because its address may have changed since the last one.
         InetSocketAddress target =
                 address.isUnresolved() ? new InetSocketAddress(address.getHostString(), address.getPort()) : address;
         try (Socket socket = new Socket()) {

@@ -31,7 +31,7 @@ final class ProbeQueue {
         this.scheduler = scheduler;
     }
 
-    /** Adds a task. One that throws counts as blocked. */
+    /** Adds a task. A task that throws is treated as blocked. */
     synchronized void add(Runnable probe) {
         waiting.add(probe);
         if (threads < maxThreads) {

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * collected. A member has one probe at a time. Thread-safe.
  */
 final class Prober {
-    /** Each probe that ignores its interrupt keeps a thread. */
+    /**
+     * The maximum number of unfinished probes of a member. It is limited because each probe that ignores its interrupt
+     * keeps a thread busy.
+     */
     private static final int MAX_UNDER_WAY = 8;
 
     private final Group group;
@@ -35,7 +38,7 @@ final class Prober {
         this.group = group;
     }
 
-    /** Schedules the next round, unless that is done. */
+    /** Schedules the next round of probes, unless it is already scheduled. */
     synchronized void start(FieldPlan plan) {
         ProbePlan probe = plan.probe();
         if (probe != null && next == null && !stopped) {
@@ -43,7 +46,10 @@ final class Prober {
         }
     }
 
-    /** Moves the rounds to the environment of the first call, which in a test may not be that of the constructor. */
+    /**
+     * Moves the probe rounds to the environment of the first call. In a test, that environment may differ from the one
+     * in which the object was constructed.
+     */
     synchronized void restart(FieldPlan plan) {
         if (next != null && plan.environment() != Environment.system()) {
             next.cancel();
@@ -60,7 +66,7 @@ final class Prober {
                 within(environment, () -> prober.round(environment.clock().nanoTime() - due > nanos / 2));
             }
         };
-        // Pools that were created together are due together.
+        // Rounds go through a queue, because pools that were created together all become due at the same time.
         return environment
                 .scheduler()
                 .schedule(
@@ -115,7 +121,10 @@ final class Prober {
         all.records().stream().filter(each -> each.starting && !each.probed).forEach(each -> probe(plan, each));
     }
 
-    /** Calls can begin once the member that comes first is known; votes once all are. */
+    /**
+     * Marks the roster as ready once calls can begin. Ordinary calls need the probe results up to the first member that
+     * is up; votes need the results of all members.
+     */
     private static void checkReady(FieldPlan plan, Roster all) {
         for (MemberRecord each : all.records()) {
             if (each.starting && !each.probed) {
@@ -175,7 +184,8 @@ final class Prober {
         if (pulse.underWay.get() >= MAX_UNDER_WAY) {
             ended(plan, record, pulse, "earlier probes are still running, although they were interrupted");
         } else if (plan.environment().scheduler() == SystemTime.INSTANCE && probe.phi() == 0) {
-            // Not with phi, which would take the time in the queue for silence.
+            // The queue is not used with phi, because the detector would mistake time spent in the queue for silence of
+            // the member.
             ProbeQueue.PROBES.add(() -> attempt(plan, record, pulse).runHere());
         } else {
             attempt(plan, record, pulse).start();
@@ -229,7 +239,8 @@ final class Prober {
                                     ? new InstanceEvent.Up(plan.site(), record.name())
                                     : new InstanceEvent.Down(plan.site(), record.name(), problem));
         }
-        // Read again: a roster that replaced it meanwhile may have missed this probe.
+        // Read the roster again, because a roster that was installed in the meantime may have missed this probe's
+        // result.
         checkReady(plan, Objects.requireNonNull(group.latest()));
     }
 }

@@ -92,7 +92,7 @@ final class ProxyWriter {
             MethodHandle constructor = generated.findConstructor(generated.lookupClass(), CONSTRUCTOR);
             return new Factory(constructor.asType(CONSTRUCTOR.changeReturnType(Object.class)), all);
         } catch (IOException | ReflectiveOperationException | LinkageError | RuntimeException impossible) {
-            return null; // a JDK proxy does the same, only slower
+            return null; // Fall back to a JDK proxy, which behaves the same but is slower.
         }
     }
 
@@ -123,7 +123,7 @@ final class ProxyWriter {
     private byte[] write(Method[] methods) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(body);
-        out.writeShort(Modifier.FINAL | 0x20 | 0x1000); // super, synthetic
+        out.writeShort(Modifier.FINAL | 0x20 | 0x1000); // The access flags ACC_FINAL, ACC_SUPER and ACC_SYNTHETIC.
         out.writeShort(pool.type(name));
         out.writeShort(pool.type(FRONT));
         out.writeShort(1);
@@ -255,7 +255,10 @@ final class ProxyWriter {
             return attribute(code, quick, new int[] {begin, end, slow, handler});
         }
 
-        /** The code with its sizes, its handler, and the types at the two places that are jumped to. */
+        /**
+         * Builds the Code attribute: the bytecode with its sizes, its exception handler, and the stack map frames of
+         * the two jump targets.
+         */
         private byte[] attribute(byte[] code, boolean quick, int[] at) throws IOException {
             ByteArrayOutputStream attribute = new ByteArrayOutputStream();
             DataOutputStream out = new DataOutputStream(attribute);
@@ -277,11 +280,11 @@ final class ProxyWriter {
             out.writeShort(pool.text("StackMapTable"));
             out.writeInt(2 + 6 + 6);
             out.writeShort(2);
-            out.writeByte(252); // one more local variable than at the beginning
+            out.writeByte(252); // An append frame, with one more local variable than at the start of the method.
             out.writeShort(at[2]);
             out.writeByte(7);
             out.writeShort(pool.type(OBJECT));
-            out.writeByte(247); // the same variables, and the failure on the stack
+            out.writeByte(247); // A frame with the same local variables, and the failure on the stack.
             out.writeShort(at[3] - at[2] - 1);
             out.writeByte(7);
             out.writeShort(pool.type("java/lang/Throwable"));

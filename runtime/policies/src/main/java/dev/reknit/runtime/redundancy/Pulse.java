@@ -36,7 +36,9 @@ final class Pulse {
         failures = 0;
         successes++;
         if (down || now - judgedAt > 2 * plan.intervalNanos()) {
-            silence.forgive(now); // Learning this gap would delay the next detection by as much.
+            silence.forgive(
+                    now); // Exclude this gap from the statistics, because it would delay the detection of the next
+                          // failure.
         }
         silence.heartbeat(now);
         if (!down || successes < plan.rise()) {

@@ -130,8 +130,8 @@ final class RecoveryBlock implements Policy {
     }
 
     /**
-     * Whether a failure leads to the next alternate; a rejected result always does, unless the
-     * thread is to stop.
+     * Returns whether a failure causes the next alternate to be tried. A rejected result always does, unless the thread
+     * has been asked to stop.
      */
     boolean leadsOn(FailedAttempt attempt, Run run) {
         // An alternate works differently, so it may succeed after a permanent failure.

@@ -64,12 +64,13 @@ public final class RedundantField {
         }
         Group group = new Group(this, owner);
         ProxyWriter.Factory known = factory();
-        // A test that makes no call would find the timer left behind.
+        // Start probing early only in the system environment. Otherwise a test that makes no call would be left with a
+        // pending timer.
         if (probed && Environment.current() == Environment.system()) {
             try {
                 group.prober().start(plan());
             } catch (RuntimeException invalid) {
-                // Each call reports it.
+                // Ignored here, because each call reports the invalid plan.
             }
         }
         if (known != null) {
@@ -82,7 +83,7 @@ public final class RedundantField {
         return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, group);
     }
 
-    /** Stands for the replicas of a class, as if they were behind a field of that name. */
+    /** Creates a virtual field named "replicas" that represents the replicas of a class. */
     static RedundantField ofReplicas(MethodHandles.Lookup lookup, Redundant redundant) {
         RedundantField made = new RedundantField(lookup, "replicas");
         made.plan = FieldPlan.ofReplicas(lookup, made.site, redundant);
@@ -105,8 +106,8 @@ public final class RedundantField {
     }
 
     /**
-     * Objects begin with different instances, since each may make only one call. Not in tests, which would depend on
-     * their order.
+     * Returns the initial round-robin turn of a new group. Objects start with different instances, because each object
+     * may make only one call. In tests the turn is always 0, so that results do not depend on the order of the tests.
      */
     int firstTurn() {
         return Environment.current() == Environment.system() ? groups.getAndIncrement() : 0;
@@ -118,7 +119,10 @@ public final class RedundantField {
         return known != null && known.isCurrent() ? known : link();
     }
 
-    /** An invalid configuration is reported, and leaves the previous plan, or the annotation as written, in force. */
+    /**
+     * Builds the plan for the current environment and configuration. An invalid configuration is reported, and the
+     * previous plan, or the annotation as written, stays in effect.
+     */
     private FieldPlan link() {
         Environment environment = Environment.current();
         AtomicReference<@Nullable FieldPlan> latest = environment
@@ -147,7 +151,8 @@ public final class RedundantField {
             }
             latest.set(known);
         }
-        // The class would keep the environment of a test alive.
+        // Cache only the plan of the system environment, because the class would otherwise keep a test's environment
+        // alive.
         plan = environment == Environment.system() ? known : null;
         return known;
     }

@@ -58,9 +58,9 @@ public final class ReplicaPool {
     }
 
     /**
-     * Begins to judge a call.
+     * Starts a round, which evaluates the outcomes of one call on the replicas.
      *
-     * @param alike which answers agree though they are not equal
+     * @param alike tests whether two unequal answers nevertheless agree
      */
     public Round round(Method method, BiPredicate<Object, Object> alike) {
         return new Round(new Failover(group, plan, plan.target(method), NO_ARGUMENTS), alike);

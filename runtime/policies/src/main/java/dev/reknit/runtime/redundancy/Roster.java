@@ -75,7 +75,10 @@ final class Roster {
         return new Roster(instances, records);
     }
 
-    /** Returns whether a source has this size and this instance at one index, which takes constant time. */
+    /**
+     * Returns whether a source's value has the same size as this roster, and the same instance at the given index.
+     * Takes constant time.
+     */
     boolean holdsAt(Object given, int index) {
         if (given instanceof Object[] array) {
             return array.length == instances.length && array[index] == instances[index];
@@ -90,8 +93,8 @@ final class Roster {
     }
 
     /**
-     * Returns whether a source's value has the same instances in the same order, as far as that is visible without a
-     * copy.
+     * Returns whether a source's value has the same instances as this roster, in the same order, as far as this can be
+     * determined without copying the value.
      */
     boolean holds(Object given) {
         if (given == fixed) {
@@ -159,7 +162,7 @@ final class Roster {
         return -1;
     }
 
-    /** Which instances a probe says are down. */
+    /** Returns, for each instance, whether its probes currently exclude it from calls. */
     boolean[] down() {
         boolean[] down = new boolean[records.length];
         for (int i = 0; i < down.length; i++) {

@@ -135,7 +135,7 @@ final class Rotation {
     }
 
     private Slot lessLoaded() {
-        // Each half of one draw is a fraction of the size, which takes no division.
+        // Use each half of one random long as a fraction of the size, which avoids a division.
         long drawn = plan.environment().random().nextLong();
         int size = slots.length;
         int one = (int) ((drawn >>> Integer.SIZE) * size >>> Integer.SIZE);

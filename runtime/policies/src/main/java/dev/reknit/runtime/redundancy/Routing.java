@@ -9,7 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** The members of a pool that an operator has drained or preferred, and the primary without fail-back. Thread-safe. */
+/**
+ * The routing state of a pool: the members that an operator has drained or preferred, and the current primary if
+ * fail-back is disabled. Thread-safe.
+ */
 final class Routing {
     private final Set<String> drained = ConcurrentHashMap.newKeySet();
     private volatile @Nullable String preferred;
@@ -32,7 +35,10 @@ final class Routing {
         preferred = id;
     }
 
-    /** Forgets a numbered member that has left, because the next to get its number is another one. */
+    /**
+     * Forgets the routing state of an anonymous member that has left, because its number may be reassigned to a
+     * different member.
+     */
     void left(MemberRecord record) {
         if (record.id().anonymous()) {
             drained.remove(record.name());

@@ -68,7 +68,10 @@ record Selector(
         return weights == null ? 1 : weights[index];
     }
 
-    /** Returns the first candidate with a weight. One that weighs less than 1 is taken with that probability. */
+    /**
+     * Returns the first candidate with a positive weight. A candidate whose weight is below 1 is selected only with a
+     * probability equal to its weight.
+     */
     private int first(int[] candidates) {
         for (int each : candidates) {
             double weight = weight(each);
@@ -161,7 +164,10 @@ record Selector(
         return best;
     }
 
-    /** The hash codes of arrays and enum constants would differ between objects or processes. */
+    /**
+     * Returns a stable hash of a key. Arrays and enum constants are special cases, because their own hash codes differ
+     * between objects or processes.
+     */
     private static int hash(Object key) {
         if (key instanceof Enum<?> constant) {
             return constant.name().hashCode();
@@ -169,7 +175,10 @@ record Selector(
         return key.getClass().isArray() ? Arrays.deepHashCode(new Object[] {key}) : key.hashCode();
     }
 
-    /** A number between 0 and 1 that depends on both evenly: the finalizer of SplitMix64. */
+    /**
+     * Hashes a key and an instance to a uniformly distributed number between 0 and 1, using the finalizer of
+     * SplitMix64.
+     */
     private static double fraction(int key, int instance) {
         long mixed = ((long) key << 32 | (instance & 0xffffffffL)) + 0x9e3779b97f4a7c15L;
         mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;

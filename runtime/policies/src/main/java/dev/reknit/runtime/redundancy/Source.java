@@ -20,7 +20,9 @@ final class Source {
     private final String place;
     private final Read read;
 
-    /** Null where a method gives the instances, or only the lookup can read the field. */
+    /**
+     * The source field. Null if a method supplies the instances, or if the field can be read only through the lookup.
+     */
     private final @Nullable Field field;
 
     /** Whether it is a final field that holds the collection itself. */
@@ -43,11 +45,12 @@ final class Source {
     }
 
     /**
-     * Finds it.
+     * Looks up the method or field with the given name.
      *
      * @param place the field and its attribute, for messages
      * @param ofStatic whether the annotated field is static
-     * @throws IllegalArgumentException if there is none, or it needs an object and there is none
+     * @throws IllegalArgumentException if there is no such member, or if it is an instance member and the annotated
+     *     field is static
      */
     static Source find(MethodHandles.Lookup lookup, String place, String name, boolean ofStatic) {
         for (Class<?> type = lookup.lookupClass(); type != null; type = type.getSuperclass()) {
@@ -65,7 +68,7 @@ final class Source {
                 + name + " in " + lookup.lookupClass().getName() + " or a superclass");
     }
 
-    /** For a group whose owner is the list of its instances. */
+    /** Creates the source for a group whose owner is itself the list of instances. */
     static Source ofOwner(String place) {
         return new Source(place, owner -> owner, null);
     }

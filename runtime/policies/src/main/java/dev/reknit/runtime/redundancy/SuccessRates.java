@@ -21,14 +21,14 @@ final class SuccessRates {
     private final AtomicLong intervalBegan;
 
     /**
-     * When an instance is an outlier.
+     * The criteria for an outlier.
      *
-     * @param factor how many standard deviations
-     * @param intervalNanos how long an interval is
-     * @param calls how many calls an instance must have had in it
+     * @param factor how many standard deviations below the mean an instance's success rate must be
+     * @param intervalNanos the length of an interval
+     * @param calls the minimum number of calls that an instance must have had in the interval
      */
     record Settings(double factor, long intervalNanos, int calls) {
-        /** Null if it is switched off. */
+        /** Returns the settings of an annotation, or null if ejection by success rate is disabled. */
         static @Nullable Settings of(Redundant redundant) {
             return redundant.outlierFactor() == 0
                     ? null
@@ -42,9 +42,9 @@ final class SuccessRates {
     /**
      * An instance that fails more often than the others.
      *
-     * @param index where it is in the group
-     * @param rate its share of successful calls
-     * @param mean that of all instances
+     * @param index the instance's position in the group
+     * @param rate the instance's success rate
+     * @param mean the mean success rate of all instances
      */
     record Outlier(int index, double rate, double mean) {}
 

@@ -19,7 +19,10 @@ import java.util.concurrent.TimeUnit;
  * @param confidence the confidence level, between 0 and 1
  */
 public record Estimate(Lifetimes seen, double confidence) {
-    /** With fewer failures, the upper bound of a time is ten times the lower one and more. */
+    /**
+     * The minimum number of failures for a significant estimate. With fewer, the upper bound of a time is at least ten
+     * times its lower bound.
+     */
     private static final int MIN_FAILURES = 3;
 
     private static final double HOUR = TimeUnit.HOURS.toNanos(1);
@@ -65,7 +68,10 @@ public record Estimate(Lifetimes seen, double confidence) {
                 ChiSquare.quantile(1 - out, 2 * seen.failures() + 2) / (2 * hours));
     }
 
-    /** Mean time between failures, in hours; infinite without failures, and so is its upper bound. */
+    /**
+     * Returns the mean time between failures, in hours. If there were no failures, the value and its upper bound are
+     * infinite.
+     */
     public Range hoursBetweenFailures() {
         return inverse(failuresPerHour(confidence));
     }
@@ -74,7 +80,10 @@ public record Estimate(Lifetimes seen, double confidence) {
         return new Range(1 / rate.high, 1 / rate.value, 1 / rate.low);
     }
 
-    /** Mean time to repair, in hours; not a number, with bounds from 0 to infinity, before the first repair. */
+    /**
+     * Returns the mean time to repair, in hours. Before the first repair, the value is NaN and the bounds are 0 and
+     * infinity.
+     */
     public Range hoursToRepair() {
         return hoursToRepair(confidence);
     }

@@ -31,8 +31,8 @@ public final class LifetimeHistory {
     }
 
     /**
-     * Adds the totals that an earlier run has written for a subject. Of several, the one that covers the longest time
-     * is kept.
+     * Adds the totals that an earlier run has written for a subject. If several totals are added for one subject, those
+     * that cover the longest time are kept.
      */
     public synchronized void take(Lifetimes totals) {
         earlier.merge(

@@ -12,18 +12,18 @@ import java.util.Map;
 /**
  * The observed uptime, downtime and failures of a method, pool or instance.
  *
- * <p>Of an instance behind a {@link dev.reknit.Redundant} field, and of the whole pool, a failure begins with the first
- * call that fails and ends with the next that succeeds; so it is repaired when a call finds that out. The same holds
- * for a method while successes are counted; otherwise each call that fails for its caller is a failure, and times of
- * repair are not known.
+ * <p>For an instance behind a {@link dev.reknit.Redundant} field, and for the whole pool, an outage begins with the
+ * first failed call and ends with the next successful call. A repair is therefore recorded only when a call discovers
+ * it. The same applies to a method while successes are counted. Otherwise each call whose caller sees a failure counts
+ * as one failure, and repair times are unknown.
  *
  * @param subject the method; the field; or the field, a slash, and the instance
- * @param failures how often it went down
- * @param upNanos how long it worked in all
- * @param repairs how often it came back
+ * @param failures how often the subject went down
+ * @param upNanos the total uptime
+ * @param repairs how often the subject recovered
  * @param downNanos the total downtime, including a current outage
- * @param members of a pool: how many instances it has; else 0
- * @param needed of a pool: how many of them must work for the pool to work; else 0
+ * @param members for a pool, the number of instances; otherwise 0
+ * @param needed for a pool, the number of instances that must work for the pool to work; otherwise 0
  */
 public record Lifetimes(
         String subject, long failures, long upNanos, long repairs, long downNanos, int members, int needed) {

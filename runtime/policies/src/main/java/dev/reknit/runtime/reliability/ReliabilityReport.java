@@ -67,7 +67,7 @@ public record ReliabilityReport(List<Lifetimes> all, double confidence, double h
         return Structure.atLeast(pool.needed(), instances);
     }
 
-    /** Adds decimals as needed to show all nines of a share below 1. */
+    /** Formats a fraction as a percentage, with enough decimals to show all leading nines of a fraction below 1. */
     private static String percent(double share) {
         int decimals = share < 1 ? (int) Math.ceil(-Math.log10(100 * (1 - share)) - 1e-6) : 0;
         return Double.isNaN(share)
@@ -75,7 +75,10 @@ public record ReliabilityReport(List<Lifetimes> all, double confidence, double h
                 : String.format(Locale.ROOT, "%." + Math.max(2, Math.min(decimals, 9)) + "f %%", 100 * share);
     }
 
-    /** The first column to the left, all others to the right, two blanks between them. */
+    /**
+     * Formats rows as a table. The first column is left-aligned, the others are right-aligned, and columns are
+     * separated by two spaces.
+     */
     private static String aligned(List<List<String>> rows) {
         int[] widths = new int[rows.get(0).size()];
         rows.forEach(row ->

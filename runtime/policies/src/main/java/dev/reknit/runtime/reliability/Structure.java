@@ -16,7 +16,7 @@ public final class Structure {
 
     /** Returns the reliability of a system that needs k of its n parts. */
     public static double atLeast(int needed, double... parts) {
-        // By the number of parts that work, of those seen so far.
+        // working[k] is the probability that exactly k of the parts processed so far work.
         double[] working = new double[parts.length + 1];
         working[0] = 1;
         for (int i = 0; i < parts.length; i++) {

@@ -5,18 +5,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts the non-idempotent calls that have started within one attempt of a call, and that may have been executed.
  *
- * <p>Marks form a tree like the calls. A non-idempotent call increments all marks above it when it starts, and
- * decrements them if it turns out that it was not executed. An enclosing call therefore knows of it even if it times
- * out first, or sees another exception. The attempts of one call also share a total. If that exceeds an attempt's own
- * count, a rival has started such a call: a hedge, or an abandoned attempt that went on after its retry began.
+ * <p>Marks form a tree that mirrors the nesting of the calls. When a non-idempotent call starts, it increments all
+ * marks above it, and it decrements them if it turns out not to have been executed. An enclosing call therefore knows
+ * about the nested call even if the enclosing call times out first, or sees a different exception. The attempts of one
+ * call also share a total. If the total exceeds an attempt's own count, a competing attempt has started a
+ * non-idempotent call. The competitor is either a hedge, or an abandoned attempt that kept running after its retry
+ * began.
  *
- * <p>A mark belongs to the thread whose {@link MarkStack} has it, which reuses it, until it is {@linkplain #share
- * shared}. From then on it is guarded by the mark of its call's first attempt.
+ * <p>Until a mark is {@linkplain #share shared}, it is confined to the thread whose {@link MarkStack} contains it, and
+ * that thread reuses it. Once shared, it is guarded by the monitor of the mark of its call's first attempt.
  */
 public final class AttemptMark {
     private static volatile boolean used;
 
-    /** The mark of the call's first attempt, which has the fields of the whole call. */
+    /** The mark of the call's first attempt, which holds the fields that apply to the whole call. */
     private final AttemptMark first;
 
     private @Nullable AttemptMark parent;
@@ -82,7 +84,10 @@ public final class AttemptMark {
         return shared;
     }
 
-    /** Skips finished calls on the way up, so that a loop of callbacks does not build an endless chain. */
+    /**
+     * Marks this mark and its ancestors as shared between threads. Ancestors whose calls have finished are unlinked, so
+     * that a loop of callbacks does not build an endless chain.
+     */
     AttemptMark share() {
         for (AttemptMark each = this; each != null && !each.shared; each = each.parent) {
             each.shared = true;
@@ -93,7 +98,10 @@ public final class AttemptMark {
         return this;
     }
 
-    /** A stale read only delays the skipping. */
+    /**
+     * Returns whether this mark's call has finished and can be skipped in the chain of parents. Needs no lock, because
+     * a stale read only delays the skipping.
+     */
     private boolean isObsolete() {
         return first.ended && !first.repeated && parent != null;
     }
@@ -131,9 +139,9 @@ public final class AttemptMark {
     }
 
     /**
-     * Changes the count of this mark and of all above it.
+     * Changes the count of this mark and of all its ancestors.
      *
-     * @return whether another attempt of one of their calls has a count too
+     * @return whether the call of any of these marks has another attempt with a non-zero count
      */
     boolean add(int change, String call) {
         boolean rival = false;

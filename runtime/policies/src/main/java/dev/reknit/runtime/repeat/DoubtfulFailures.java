@@ -57,7 +57,7 @@ public final class DoubtfulFailures {
         }
     }
 
-    /** Returns whether there has never been such a failure. */
+    /** Returns true if no such failure has ever been recorded. */
     public static boolean isEmpty() {
         return !any;
     }

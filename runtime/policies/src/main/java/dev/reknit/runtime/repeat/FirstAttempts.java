@@ -3,8 +3,8 @@ package dev.reknit.runtime.repeat;
 /** Keeps the {@link AttemptMark}s for the first attempts of one method or pool, without allocating. Thread-safe. */
 public final class FirstAttempts {
     /**
-     * The number of initial calls that assume an enclosing call, because one that began before marks were in use cannot
-     * be detected.
+     * The number of initial calls that are assumed to have an enclosing call. The assumption is needed because an
+     * enclosing call that began before marks were in use cannot be detected.
      */
     private static final int EARLY_CALLS = 64;
 

@@ -9,8 +9,8 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The marks of the attempts that one thread is in. The bottom mark stands for calls that began before marks were {@linkplain
- * AttemptMark#isUsed used}. Pushing and popping allocate nothing unless a mark was shared.
+ * The marks of the attempts that one thread is in. The bottom mark stands for calls that began before marks were
+ * {@linkplain AttemptMark#isUsed used}. Pushing and popping allocate nothing unless a mark was shared.
  */
 final class MarkStack {
     /** Weak, so that a container's threads do not retain the class loader of the runtime. */
@@ -61,7 +61,7 @@ final class MarkStack {
         top++;
     }
 
-    /** Also drops marks above the method's, which a stack overflow may have left. */
+    /** Pops the method's mark, and any marks above it that a stack overflow has left behind. */
     void pop(String method) {
         for (int at = top; at > 0; at--) {
             if (method.equals(methods[at])) {
@@ -87,13 +87,17 @@ final class MarkStack {
         return taken;
     }
 
-    /** Returns a mark for a call that began without one: everything that the top mark has counted may be within it. */
+    /**
+     * Returns a mark for a call that began without one. The mark inherits the counts of the top mark, because any call
+     * counted there may have been nested in this call.
+     */
     AttemptMark inherit() {
         AttemptMark enclosing = top().share();
         if (top > 0) {
             return enclosing.copy(false);
         }
-        // The call takes the bottom mark itself, so that it learns if a pending call was not executed.
+        // The call takes over the bottom mark itself, so that it sees the decrement if a pending nested call turns out
+        // not to have been executed.
         marks[0] = enclosing.copy(true);
         return enclosing;
     }

@@ -19,7 +19,8 @@ record BackoffDelays(RetrySettings settings) {
         long wait = grown(retry);
         long hint = TimeUnit.NANOSECONDS.convert(requested);
         long own = between(Math.max(0, wait - jitter(wait)), plusJitter(wait), random);
-        // Callers that got the same hint must not all return at the same moment.
+        // Add jitter to the requested wait, so that callers that received the same hint do not all retry at the same
+        // moment.
         return hint > 0 ? Math.max(own, between(hint, plusJitter(hint), random)) : own;
     }
 

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the attempts of one call on the {@link AttemptStack}, around the layer that retries it. A blocking call stays on
- * the stack of its thread until it ends, because the woven method runs the body. An asynchronous call is on it only
+ * Wraps the retry layer, and keeps the attempts of one call on the {@link AttemptStack}. A blocking call stays on its
+ * thread's stack until the call ends, because the woven method runs the body. An asynchronous call is on the stack only
  * while the body runs.
  */
 final class ExposingLayer implements Layer {
@@ -98,7 +98,10 @@ final class ExposingLayer implements Layer {
         return retries.abandoned();
     }
 
-    /** A step of a workflow counts the attempts of earlier processes, too. */
+    /**
+     * Pushes an attempt onto the stack. For a workflow step, the attempt number includes the attempts made by earlier
+     * processes.
+     */
     private void enter(int number, @Nullable Throwable lastFailure) {
         leave();
         DurableAttempts step = run.durableAttempts();

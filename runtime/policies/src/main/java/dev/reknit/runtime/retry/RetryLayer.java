@@ -28,7 +28,7 @@ final class RetryLayer implements Layer {
     private boolean retried;
     private boolean counted;
 
-    /** The most recent earlier failures, oldest first, to be added to the last as suppressed. */
+    /** The most recent earlier failures, oldest first. They are added to the final failure as suppressed exceptions. */
     private @Nullable Deque<Throwable> earlier;
 
     RetryLayer(RetryPolicy policy, Run run, long ticket) {
@@ -85,7 +85,7 @@ final class RetryLayer implements Layer {
             ended(run.failure() == null && run.verdict().isAnswer() ? End.VALUE : End.NOT_RETRYABLE);
             return PASS;
         }
-        // Only a result that Retry.on rejects arrives here with NEVER.
+        // The condition is NEVER at this point only for a result that Retry.on has rejected.
         Repeat condition = run.verdict().repeat();
         if (!run.permits(condition == Repeat.NEVER ? Repeat.IF_IDEMPOTENT : condition)) {
             gaveUp("call is not idempotent and may have been executed", End.NOT_RETRYABLE);
@@ -163,7 +163,8 @@ final class RetryLayer implements Layer {
         if (wait > own) {
             return "maxDuration would be exceeded";
         }
-        // The enclosing deadline was read first, so elapsed time cannot make it seem the earlier of two equal ones.
+        // The enclosing deadline was read before this call's own. If the two are equal, the time between the reads
+        // therefore cannot make the enclosing deadline appear earlier.
         boolean outerIsEarlier = all < own && !run.method().isIntercepted();
         return outerIsEarlier && wait >= all ? "deadline would be exceeded" : null;
     }

@@ -89,8 +89,9 @@ final class RetryPolicy implements Policy {
     }
 
     /**
-     * Returns whether {@code maxDuration} counts from the start of a call, as it does if it was set. The default counts
-     * from the first failure, because reading the clock costs 25 ns, twenty times the rest of a call.
+     * Returns whether {@code maxDuration} is measured from the start of a call, which is the case if it differs from
+     * the default or the method is intercepted. Otherwise it is measured from the first failure, because reading the
+     * clock costs 25 ns, twenty times as much as the rest of a call.
      */
     boolean timesCalls() {
         return settings.maxDurationNanos() != 0

@@ -27,9 +27,10 @@ record RetrySettings(
         double jitterRatio) {
 
     /**
-     * Reads an annotation.
+     * Reads the settings from an annotation.
      *
-     * @throws IllegalArgumentException if {@link RetryNumbers#violations()} finds a number out of range; names all
+     * @throws IllegalArgumentException if {@link RetryNumbers#violations()} finds a number out of range; the message
+     *     lists all violations
      */
     static RetrySettings of(Retry retry) {
         return of(retry, false);
@@ -41,7 +42,8 @@ record RetrySettings(
         Violation.refuseAny(RetryNumbers.jitterViolations(retry.jitterRatio()), "Retry", "");
         boolean grows = retry.backoff() != Backoff.FIXED;
         return new RetrySettings(
-                // The number of attempts would overflow, and is unlimited in practice.
+                // Treat the maximum as unlimited, which it is in practice. Otherwise the number of attempts would
+                // overflow.
                 retry.maxRetries() == Integer.MAX_VALUE ? -1 : retry.maxRetries(),
                 Nanos.of(retry.delay(), retry.delayUnit()),
                 Nanos.of(retry.maxDuration(), retry.durationUnit()),

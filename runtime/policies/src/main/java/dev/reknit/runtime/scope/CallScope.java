@@ -102,7 +102,10 @@ public final class CallScope {
         }
     }
 
-    /** Returns the phrase that messages append to a limit. They never show the key, which may be a credential. */
+    /**
+     * Returns the phrase that messages append to the description of a limit. The phrase never contains the key, which
+     * may be a credential.
+     */
     public String qualifier() {
         return scope == BreakerScope.KEY ? " for this key" : isKeyed() ? " for this object" : "";
     }

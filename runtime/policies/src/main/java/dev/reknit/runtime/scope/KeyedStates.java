@@ -6,12 +6,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a limit for each key. Only idle state is dropped, which a new one replaces without any difference, so
- * many keys never reset the limit of another. A cache that evicts by size or age could not promise that.
+ * Holds the state of a limit for each key. Only idle state is dropped, and idle state is equivalent to new state, so a
+ * flood of keys never resets the limit of another key. A cache that evicts by size or age could not guarantee this.
  *
  * <p>A lookup is one read of a concurrent map. Adding a key takes this object's lock, and sweeps whenever the map has
- * doubled: amortized O(1), with no timer or thread. The map holds at most twice the keys that were in use at the last
- * sweep, or {@value #MIN_SWEEP}. Thread-safe.
+ * doubled in size. This takes amortized O(1) time, and needs no timer or thread. The map holds at most twice the keys
+ * that were in use at the last sweep, or {@value #MIN_SWEEP}. Thread-safe.
  *
  * @param <S> the state of one key
  */

@@ -54,7 +54,7 @@ public final class Keys {
 
     private Keys() {}
 
-    /** Returns whether a key is sure to be the same after the call as before it. */
+    /** Returns whether a key is known to be immutable, so that the call cannot change it. */
     public static boolean isImmutable(Object key) {
         return key instanceof String || IMMUTABLE.get(key.getClass());
     }
@@ -119,7 +119,10 @@ public final class Keys {
                 + " cannot be identified in other processes. Pass an id as the key; allowed: " + ALLOWED);
     }
 
-    /** Equal URIs may differ in the case of their scheme, host and escapes, and in the spelling of their port. */
+    /**
+     * Returns a canonical form of a URI. Equal URIs may differ in the case of their scheme, host and escapes, and in
+     * the spelling of their port.
+     */
     private static String canonical(URI uri) {
         String scheme = uri.isAbsolute() ? uri.getScheme().toLowerCase(Locale.ROOT) + ":" : "";
         String authority = uri.getHost() == null

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts and abandons the attempts of one method, or of one member of a pool, on other threads.
  *
- * <p>An attempt that a caller waits for needs no limit, because the callers bound the number of those. Only abandoned
- * attempts can pile up. So these are counted, and while too many are still running, new attempts of the same owner are
- * rejected. Thread-safe.
+ * <p>Attempts that a caller is waiting for need no limit, because their number is bounded by the number of callers.
+ * Only abandoned attempts can pile up, so they are counted. While too many of them are still running, new attempts of
+ * the same method or member are rejected. Thread-safe.
  */
 public final class AttemptThreads {
     private final Environment environment;
@@ -47,7 +47,7 @@ public final class AttemptThreads {
     }
 
     /**
-     * Returns the threads of a method. Its policies have one share between them.
+     * Returns the attempt threads of a method. All policies of the method use the same share.
      *
      * @param executorType {@code Executor.class} for Reknit's own threads
      */
@@ -90,7 +90,7 @@ public final class AttemptThreads {
         try {
             attempt.start(executor());
         } catch (RefusedCallException misconfigured) {
-            // A hedge goes on without its second attempt, so the log must show the reason.
+            // Log the reason, because a hedged call swallows this exception and continues without its second attempt.
             report(String.valueOf(misconfigured.getMessage()), misconfigured);
             throw misconfigured;
         } catch (RejectedExecutionException full) {
@@ -128,7 +128,10 @@ public final class AttemptThreads {
         }
     }
 
-    /** The container is asked each time, because it may have been restarted. */
+    /**
+     * Returns the application's executor, or null for Reknit's own threads. The executor is looked up each time,
+     * because the container may have been restarted.
+     */
     private @Nullable Executor executor() {
         if (executorType == Executor.class) {
             return null;

@@ -65,7 +65,7 @@ class Frame extends AtomicLong {
         return (state & STATUS) == WATCHED;
     }
 
-    /** Begins a call; false if the frame is another thread's, or in use. */
+    /** Begins a call in this frame. Returns false if the frame belongs to another thread, or is in use. */
     final boolean begin(Thread me, long running) {
         long state = get();
         return isIdle(state) && owner.refersTo(me) && compareAndSet(state, running);

@@ -5,19 +5,20 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A table of frames by thread, with open addressing and double hashing of the thread's id. Nothing is stored in a
- * thread, so any number of virtual threads can use it, and each leaves only a reusable frame.
+ * A table of frames by thread, with open addressing and double hashing of the thread's id. Nothing is stored in the
+ * thread itself, so any number of virtual threads can use the table, and each leaves behind only a reusable frame.
  *
- * <p>A call takes the first available of: an idle frame of its own thread; one without a living owner, both within a
- * few probes; the same in a table twice as large, up to {@link #COMFORTABLE}; any idle frame. Frames keep their index
- * when the table grows, so it serves as a ticket. A thread finds its calls by repeating its probes for each size that
- * the table has had.
+ * <p>A call first looks, within a few probes, for an idle frame of its own thread, and then for a frame without a
+ * living owner. If it finds neither, the table doubles in size and the search is repeated. Once the table has reached
+ * {@link #COMFORTABLE}, or if the call is deeply nested, the call tries to take any idle frame before the table grows.
+ * A frame keeps its index when the table grows, so the index serves as a ticket. A thread finds its calls by repeating
+ * its probes for each size that the table has had.
  */
 final class FrameTable {
     private static final int SMALLEST = 64;
     private static final int PROBES = 8;
 
-    /** Beyond this many frames, 2.5 MB, threads that are not in a call give up theirs before the table grows. */
+    /** The size, about 2.5 MB, beyond which the idle frames of other threads are taken over before the table grows. */
     private static final int COMFORTABLE = 1 << 14;
 
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
@@ -29,7 +30,7 @@ final class FrameTable {
      */
     private boolean strays;
 
-    /** All frames, the length a power of two; not to be changed. */
+    /** Returns all frames. The length of the array is a power of two. Callers must not modify the array. */
     Frame[] frames() {
         return frames;
     }
@@ -39,7 +40,10 @@ final class FrameTable {
         return hash(thread) & length - 1;
     }
 
-    /** Returns a thread's n-th probe. Linear probing would find the older half of the table full. */
+    /**
+     * Returns the index of a thread's n-th probe. Uses double hashing, because linear probing would get stuck in the
+     * older half of the table, which is full.
+     */
     private static int probe(int hash, int number, int length) {
         int step = hash >>> 16 | 1;
         return hash + number * step & length - 1;

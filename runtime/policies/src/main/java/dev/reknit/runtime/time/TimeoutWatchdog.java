@@ -108,7 +108,8 @@ final class TimeoutWatchdog implements Watch {
     }
 
     /**
-     * Restores the interrupt of an enclosing call that has timed out too, since it was cleared with the inner one's.
+     * Restores the interrupt of an enclosing call that has also timed out, because clearing the inner call's interrupt
+     * has cleared it too.
      */
     private void restoreOuter() {
         for (Frame each : table.of(Thread.currentThread())) {
@@ -162,7 +163,7 @@ final class TimeoutWatchdog implements Watch {
         try {
             created.start();
         } catch (Throwable noThreadLeft) {
-            // This call is not watched; the next one tries again.
+            // The thread could not be started, so this call is not watched. The next call tries again.
             thread = null;
             wakeUp = NEVER;
         }

@@ -199,7 +199,10 @@ public final class WorkerPool {
         }
     }
 
-    /** A method of its own, so that no frame keeps the last task, and all that it refers to, while the thread waits. */
+    /**
+     * Waits for the next task and runs it. This is a separate method, so that no stack frame keeps the previous task,
+     * and everything it references, reachable while the thread waits.
+     */
     private boolean runNext() {
         Runnable task = next();
         if (task == null) {
@@ -244,7 +247,7 @@ public final class WorkerPool {
         try {
             return arrival.awaitNanos(nanos);
         } catch (InterruptedException leftBehind) {
-            // Left over from a finished task that interrupted its own thread.
+            // Ignore the interrupt, which is left over from a finished task that interrupted its own thread.
             return nanos;
         }
     }

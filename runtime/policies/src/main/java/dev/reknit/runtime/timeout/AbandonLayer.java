@@ -12,8 +12,8 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs each attempt of a blocking call on another thread, and abandons it when it times out. The caller waits, and the
- * watch interrupts it at the deadline.
+ * Runs each attempt of a blocking call on another thread, and abandons the attempt if it times out. The caller's thread
+ * waits for the attempt, and is interrupted by the watch at the deadline.
  */
 final class AbandonLayer implements Layer {
     private final TimeoutPolicy policy;
@@ -80,7 +80,10 @@ final class AbandonLayer implements Layer {
         return null;
     }
 
-    /** Leaves the watch, unless that was done before. Returns false if the attempt has timed out. */
+    /**
+     * Unregisters the attempt from the watch, unless it is already unregistered. Returns false if the attempt has timed
+     * out.
+     */
     private boolean leave() {
         long held = ticket;
         ticket = Admission.LEFT;

@@ -47,13 +47,19 @@ final class InterruptLayer implements Layer {
         return PASS;
     }
 
-    /** A timeout must not hide that the call has taken effect, or may have: it would be retried. */
+    /**
+     * Returns whether the outcome of a late attempt is kept instead of being replaced by a timeout. A timeout must not
+     * hide that the call has, or may have, taken effect, because the call would then be retried.
+     */
     private boolean outcomeCounts() {
         Throwable failure = run.failure();
         return failure == null ? policy.keepsLateResults() : FailureMatcher.hasCause(failure, this::mayCommitTwice);
     }
 
-    /** Deduplication covers the attempts of the method that sent the call, not those of its callers. */
+    /**
+     * Returns whether a retry after this failure could commit the call twice. Deduplication covers only the attempts of
+     * the method that sent the call, not the attempts of its callers.
+     */
     private boolean mayCommitTwice(Throwable cause) {
         return cause instanceof OutcomeUnknownException unknown
                 && !(unknown.isRetrySafe() && CallMemory.isRemembered(run, unknown));

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timeout of an asynchronous call. It wraps the stage of each attempt, and that of an inner layer's admission, in
- * one that fails at the deadline.
+ * The timeout of an asynchronous call. It wraps the stage of each attempt, and the admission stage of an inner layer,
+ * in a stage that fails at the deadline.
  */
 final class StageLayer implements Layer {
     private final TimeoutPolicy policy;
@@ -56,7 +56,7 @@ final class StageLayer implements Layer {
                 && run.method().deferred() != null
                 && !(run.method().deferred() instanceof FutureInterface)
                 && deadline.leftNanos() == 0) {
-            // The work has blocked the thread that started it, so no timer was set.
+            // The work blocked the starting thread until after the deadline, so no timer was set.
             late = true;
             stage.thenAccept(run::track);
             return CompletableFuture.failedFuture(policy.timedOut(run));

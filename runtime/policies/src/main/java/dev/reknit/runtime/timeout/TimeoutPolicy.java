@@ -55,7 +55,10 @@ final class TimeoutPolicy implements Policy {
         meters = new TimeoutMeters(context.meters());
     }
 
-    /** The weaver rejects these combinations too, but the configuration can create them later. */
+    /**
+     * Checks that the method's attempts may run on another thread. The weaver makes the same check, but the
+     * configuration can create an invalid combination after weaving.
+     */
     private void checkOtherThread(GuardedMethod method) {
         String body = GuardedMethod.BODY_PREFIX + method.method().getName();
         boolean exclusive = method.named(body).stream()

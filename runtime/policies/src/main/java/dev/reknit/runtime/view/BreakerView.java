@@ -1,23 +1,23 @@
 package dev.reknit.runtime.view;
 
 /**
- * A circuit breaker.
+ * A snapshot of a circuit breaker.
  *
- * @param name the method, with the key if it has one, or the name that was given
- * @param state such as {@code CLOSED}
- * @param halfOpenInMillis how long calls are still rejected for certain; 0 unless it is open
- * @param calls how many outcomes the window has; 0 unless it is closed
- * @param failedCalls how many of them are failures
- * @param slowCalls how many of them were slow
- * @param requestVolumeThreshold how many outcomes it takes to decide
- * @param failureRatio the share of failures that opens it
- * @param slowCallMillis how long a call may take; 0 where calls are not timed
- * @param slowCallRatio the share of slow calls that opens it
- * @param delayMillis how long it stays open
- * @param successThreshold how many trials have to succeed
- * @param failures how many calls have failed since it was made
- * @param rejected how many it has rejected
- * @param opened how often it has opened
+ * @param name the method, with the key if it has one, or the breaker's explicit name
+ * @param state the state, such as {@code CLOSED}
+ * @param halfOpenInMillis the remaining time for which all calls are rejected; 0 unless the breaker is open
+ * @param calls the number of outcomes in the window; 0 unless the breaker is closed
+ * @param failedCalls the number of failures in the window
+ * @param slowCalls the number of slow calls in the window
+ * @param requestVolumeThreshold the number of outcomes required before the breaker can open
+ * @param failureRatio the fraction of failures that opens the breaker
+ * @param slowCallMillis the duration beyond which a call counts as slow; 0 if calls are not timed
+ * @param slowCallRatio the fraction of slow calls that opens the breaker
+ * @param delayMillis how long the breaker stays open
+ * @param successThreshold the number of trial calls that must succeed
+ * @param failures the number of failed calls since the breaker was created
+ * @param rejected the number of rejected calls
+ * @param opened how often the breaker has opened
  */
 public record BreakerView(
         String name,

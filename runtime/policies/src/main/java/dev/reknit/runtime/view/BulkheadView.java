@@ -1,12 +1,12 @@
 package dev.reknit.runtime.view;
 
 /**
- * A bulkhead.
+ * A snapshot of a bulkhead.
  *
- * @param limit how many attempts may run at a time
- * @param running how many run
- * @param waiting how many wait
- * @param accepted how many had a permit
- * @param rejected how many had none
+ * @param limit the maximum number of concurrent attempts
+ * @param running the number of running attempts
+ * @param waiting the number of waiting attempts
+ * @param accepted the number of attempts that were granted a permit
+ * @param rejected the number of attempts that were denied a permit
  */
 public record BulkheadView(String name, int limit, int running, int waiting, long accepted, long rejected) {}

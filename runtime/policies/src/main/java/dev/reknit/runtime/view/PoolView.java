@@ -6,21 +6,21 @@ import java.util.List;
  * The instances behind a redundant field of one object.
  *
  * @param field the class and the field
- * @param strategy such as {@code ROUND_ROBIN}
- * @param members in their order; empty if the program cannot name them now
+ * @param strategy the strategy, such as {@code ROUND_ROBIN}
+ * @param members the instances in order; empty if their source cannot currently be read
  */
 public record PoolView(String field, String strategy, List<Member> members) {
     /** The health of an instance. */
     public enum State {
-        /** It gets calls. */
+        /** The instance receives calls. */
         IN_USE,
-        /** It gets none for a while. */
+        /** The instance temporarily receives no calls. */
         EJECTED,
-        /** Its probes say that it is down. */
+        /** Probes have found the instance down. */
         DOWN,
         /** The next or current call decides whether it returns to service. */
         ON_TRIAL,
-        /** It waits for its first successful probe. */
+        /** The instance is waiting for its first successful probe. */
         STARTING,
         /** An operator has taken it out of service. */
         DRAINED

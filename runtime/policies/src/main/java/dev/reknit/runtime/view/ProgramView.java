@@ -17,9 +17,9 @@ public record ProgramView(
         List<StoreView> stores) {
 
     /**
-     * Sorts records of all kinds.
+     * Creates a snapshot from views of mixed types, grouping them by type and sorting them.
      *
-     * @param others breakers, limits, pools, atomic methods and stores
+     * @param others the views of breakers, limits, pools, atomic methods and stores
      */
     public static ProgramView of(List<GuardedView> methods, List<? extends Record> others) {
         return new ProgramView(
@@ -38,11 +38,12 @@ public record ProgramView(
         return all.stream()
                 .filter(type::isInstance)
                 .map(type::cast)
-                .sorted(Comparator.comparing(Object::toString)) // which begins with the name
+                .sorted(Comparator.comparing(
+                        Object::toString)) // Sorts by name, because the text of each record begins with its name.
                 .toList();
     }
 
-    /** As one JSON object (RFC 8259), with the names of the records' components. */
+    /** Returns this snapshot as one JSON object (RFC 8259), whose keys are the names of the record components. */
     public String toJson() {
         return Json.of(this);
     }

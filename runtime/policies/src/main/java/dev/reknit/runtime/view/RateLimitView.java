@@ -1,10 +1,10 @@
 package dev.reknit.runtime.view;
 
 /**
- * A rate limit.
+ * A snapshot of a rate limit.
  *
  * @param description the limit in words, and how much of it is used
- * @param accepted how many calls it let pass
- * @param rejected how many it did not
+ * @param accepted the number of permitted calls
+ * @param rejected the number of rejected calls
  */
 public record RateLimitView(String name, String description, long accepted, long rejected) {}

@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores cells in a folder. It uses no file locks, because a paused process would hold those of all members at once.
+ * Stores cells in a folder. It uses no file locks, because a paused process would hold the locks of all members at
+ * once.
  *
  * <p>Each cell is a folder with a content file, whose name is never reused, and an empty marker file of the same name
  * plus {@code .head}. A writer creates a new content file and then renames the marker. Among concurrent writers, only

@@ -11,8 +11,8 @@ final class Backlog {
     private final long origin;
 
     /**
-     * When the oldest record that is in no shipment yet became durable. {@link #underWaySince} is that time for the
-     * running shipment.
+     * The time at which the oldest record that is not yet part of a shipment became durable. {@link #underWaySince} is
+     * the corresponding time for the records of the running shipment.
      */
     private final AtomicLong waitingSince = new AtomicLong(NOTHING);
 

@@ -63,7 +63,10 @@ final class BackupShipper {
         sweeper = new Sweeper(site, settings.grace(), listener);
     }
 
-    /** Returns whether a file belongs to a repository, or is about to. */
+    /**
+     * Returns whether a file belongs to a backup repository, or is a temporary file that is about to become part of
+     * one.
+     */
     static boolean isOurs(String name) {
         return name.startsWith(ID) || BackupFile.isStored(name.replaceFirst("\\.tmp$", ""));
     }
@@ -149,10 +152,13 @@ final class BackupShipper {
                     .findFirst()
                     .orElse(new CopyAudit.Repository(List.of(), null));
         } finally {
-            checkUnchanged(now); // Otherwise a concurrent deletion would be mistaken for damage.
+            checkUnchanged(
+                    now); // Check for changes even on failure, so that a concurrent deletion is not mistaken for
+                          // damage.
         }
         if (!audit.damage().isEmpty()) {
-            // Losses cannot be distinguished from deletions, so neither is shipped until the repository is sound again.
+            // Lost files cannot be distinguished from deleted files, so the site keeps all missing files until the
+            // local repository is intact again.
             listener.localDamage(audit.damage().get(0));
             to.names().stream()
                     .filter(each -> !now.containsKey(each))
@@ -195,7 +201,10 @@ final class BackupShipper {
         return upload;
     }
 
-    /** Sites that predate several repositories have one under the bare name. */
+    /**
+     * Returns the cargo name of a repository. A site written before multiple repositories were supported stores its
+     * only repository under the name without a suffix, so that repository keeps this name.
+     */
     private String cargoOf(byte[] repository) throws IOException {
         Manifest first = new Download(site, ObjectName.BACKUPS).latestIfWhole(listener::siteDamage);
         return first != null && hasId(first, repository)

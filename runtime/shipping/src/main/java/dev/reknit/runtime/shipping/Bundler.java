@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 final class Bundler {
     static final int LARGEST = 4 << 20;
 
-    /** Up to this size, the last bundle travels within the tail. */
+    /** The size below which the last bundle is stored inside the tail instead of as a separate object. */
     private static final int INLINE = 16 << 10;
 
     private static final int UPLOADS = 4;

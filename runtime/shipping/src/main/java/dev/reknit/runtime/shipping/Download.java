@@ -95,7 +95,7 @@ final class Download {
                     tails.add(tail(next.toString()));
                 }
             } catch (DamageException e) {
-                // The states before the damage remain.
+                // Stop at the damage. The states before it are still readable.
             }
             if (!tails.isEmpty()) {
                 found.add(found.get(found.size() - 1).with(tails));
@@ -186,7 +186,7 @@ final class Download {
         if (index == null || index.token() != last.token()) {
             throw new DamageException("the index before " + last + " is missing");
         }
-        // Read each time: a site that was emptied may have the same names again.
+        // Read the index each time, because a site that was emptied may reuse the same object names.
         Manifest first = index(index);
         Manifest manifest = known;
         if (manifest == null || !first.equals(knownIndex)) {

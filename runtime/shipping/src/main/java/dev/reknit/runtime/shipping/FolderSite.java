@@ -35,7 +35,10 @@ record FolderSite(Path folder) implements Site {
         return true;
     }
 
-    /** A rename would replace a file that another process has just given this name. */
+    /**
+     * Gives a finished file its final name. Uses a hard link, because a rename would replace a file that another
+     * process has just published under the same name.
+     */
     private static void publish(Path unfinished, Path file) throws IOException {
         try {
             Files.createLink(file, unfinished);

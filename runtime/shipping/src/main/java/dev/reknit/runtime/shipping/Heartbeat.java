@@ -13,17 +13,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The object {@code alive-TOKEN}, which the holder of a term keeps rewriting. It shows that the holder is alive, repeats
- * the term in case that object expires, and reveals the loss of the newest shipments.
+ * The site object {@code alive-TOKEN}, which the holder of a term keeps rewriting. It shows that the holder is alive,
+ * contains a copy of the term in case the term's own object expires, and reveals whether the newest shipments were
+ * lost.
  *
- * @param place identifies the holder's folder, as opposed to a copy of it
- * @param sentMillis by the holder's clock
- * @param position the site has the log at least up to here
- * @param asOfMillis nothing after that position was acknowledged before this time
+ * @param place identifies the holder's folder, as opposed to a copy of that folder
+ * @param sentMillis when the heartbeat was sent, by the holder's clock
+ * @param position the position up to which the site is known to have the log
+ * @param asOfMillis a time before which no record after {@code position} was acknowledged
  * @param isLast whether the holder has shut down cleanly
- * @param letsRunsResume whether a takeover is no worse for workflow runs than a crash: no call is acknowledged before the
- *     site has it, and the holder's own runs need no approval after a restore
- * @param copyId as {@link StoreLayout#copyId} returns it, so that a successor is the same source of backups
+ * @param letsRunsResume whether a takeover is no worse for workflow runs than a crash: no call is acknowledged before
+ *     the site has it, and the holder's own runs need no approval after a restore
+ * @param copyId the result of {@link StoreLayout#copyId}, so that a successor counts as the same source of backups
  */
 record Heartbeat(
         Terms.Term term,
@@ -37,7 +38,7 @@ record Heartbeat(
         String copyId) {
     static final String PREFIX = "alive-";
 
-    /** The interval of holders without this object, which send empty tails instead. */
+    /** The heartbeat interval of holders that write no heartbeat object, and send empty tails instead. */
     static final Duration OF_TAILS = Duration.ofSeconds(10);
 
     private static final Duration LATENESS = Duration.ofSeconds(5);

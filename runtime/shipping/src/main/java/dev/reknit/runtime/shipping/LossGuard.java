@@ -86,11 +86,13 @@ final class LossGuard {
             if (e instanceof StoreCorruptException || e.getCause() != null) {
                 throw e;
             }
-            return List.of(); // The application has bound a store with keys of its own. The grace period remains.
+            return List
+                    .of(); // The audit cannot read the store, because the application has bound it with its own keys.
+                           // The grace period still protects the files at the site.
         }
     }
 
-    /** The store as the site will have it. */
+    /** A view of the store as it will exist at the site after the shipment. */
     private final class View extends ReadFolder {
         private final Set<String> names;
         private final Folder local;

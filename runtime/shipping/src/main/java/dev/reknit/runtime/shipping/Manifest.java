@@ -40,7 +40,7 @@ record Manifest(
         return result;
     }
 
-    /** Returns its extents by their objects. */
+    /** Returns the extents of all files, grouped by the site object that holds them. */
     Map<String, List<Extent>> objects() {
         return files.values().stream()
                 .flatMap(file -> file.extents().stream())

@@ -30,8 +30,8 @@ final class PinnedStore extends ForwardingStore {
     private long newestPinned;
 
     /**
-     * The latest pruning request. {@link #needed} is the highest request, and {@link #prunable} the highest that was
-     * shipped.
+     * The position of the latest pruning request. {@link #needed} is the highest position ever requested, and
+     * {@link #prunable} is the highest such position that is part of a shipped state.
      */
     private long wanted;
 
@@ -81,7 +81,10 @@ final class PinnedStore extends ForwardingStore {
         }
     }
 
-    /** The journal does not refer to a snapshot before this method returns, so no pin can miss one that it needs. */
+    /**
+     * Writes a snapshot. The journal does not refer to the snapshot before this method returns, so a pin never misses a
+     * snapshot that it needs.
+     */
     @Override
     public Snapshot writeSnapshot(long position, SnapshotWriter writer) {
         Snapshot written = store.writeSnapshot(position, writer);
@@ -143,7 +146,7 @@ final class PinnedStore extends ForwardingStore {
         prune(wanted);
     }
 
-    /** Invalidates the pin instead of waiting for it, since the site may hang. */
+    /** Erases records. Invalidates the current pin instead of waiting for its release, since the site may hang. */
     @Override
     public void erase(RecordEraser eraser) {
         synchronized (this) {

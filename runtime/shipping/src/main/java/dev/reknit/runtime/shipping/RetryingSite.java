@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class RetryingSite implements Site {
     private static final int ATTEMPTS = 7;
 
-    /** Before the first answer, wrong credentials are likelier than an outage, and servers ban repeated logins. */
+    /**
+     * The number of attempts before the site has answered for the first time. It is low because wrong credentials are
+     * then more likely than an outage, and servers ban clients after repeated failed logins.
+     */
     private static final int FIRST_ATTEMPTS = 2;
 
     private static final long FIRST_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -39,7 +42,9 @@ final class RetryingSite implements Site {
                 return answer;
             } catch (IOException e) {
                 if (attempt >= (hasAnswered ? ATTEMPTS : FIRST_ATTEMPTS)) {
-                    hasAnswered = false; // Cleaning up after the failure need not wait as long again.
+                    hasAnswered =
+                            false; // Use fewer attempts from now on, so that the cleanup after this failure does not
+                                   // wait as long again.
                     throw e;
                 }
                 pause(clock, FIRST_DELAY_NANOS << (attempt - 1));
@@ -68,7 +73,10 @@ final class RetryingSite implements Site {
         run(site::prepare);
     }
 
-    /** A retry may find the object of an attempt whose answer was lost; {@link Terms#create} recognizes that. */
+    /**
+     * Creates an object. A retry may find the object created by an earlier attempt whose response was lost;
+     * {@link Terms#create} recognizes that case.
+     */
     @Override
     public boolean create(String name, byte[] bytes) throws IOException {
         return retry(() -> site.create(name, bytes));

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that is shipped to a site. It acknowledges a record only when its {@link Shipping} allows that, and fails
- * when that fails.
+ * A store that is shipped to a site. It acknowledges a record only when its {@link Shipping} allows the
+ * acknowledgement, and it fails if shipping fails.
  */
 final class ShippedStore extends ForwardingStore {
     private final Shipping shipping;
@@ -82,7 +82,10 @@ final class ShippedStore extends ForwardingStore {
         return own != null ? own : store.failure();
     }
 
-    /** From now on the process may exit at any moment, so later calls wait for the site as long as it responds. */
+    /**
+     * Ships the remaining records and releases the lease. From now on the process may exit at any moment, so later
+     * calls wait for the site as long as the site responds.
+     */
     @Override
     public void end() {
         ending = true;

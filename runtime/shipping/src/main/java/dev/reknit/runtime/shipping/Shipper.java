@@ -156,7 +156,9 @@ final class Shipper {
         if (before == null || to.needsIndex()) {
             current = to.index(pin.position(), millis, parts, () -> {
                 checkHolds(pin);
-                confirm(own); // An index would make an empty mount point look like the site.
+                confirm(
+                        own); // Confirm the term first, because writing an index would make an empty mount point look
+                              // like the site.
             });
         } else {
             Set<String> deleted = new TreeSet<>(onlyLogGrew ? Set.of() : to.names());
@@ -201,7 +203,10 @@ final class Shipper {
         return term;
     }
 
-    /** Sweeps the site. Returns false if the next shipment has objects to replace. */
+    /**
+     * Sweeps the site. Returns false if the sweep found missing or damaged objects, which the next shipment must
+     * replace.
+     */
     boolean sweep(Sweeper sweeper) throws IOException {
         Upload.Generation confirmed = generation;
         Set<String> found = confirmed == null
@@ -215,7 +220,7 @@ final class Shipper {
         return found.isEmpty();
     }
 
-    /** Sends a heartbeat. Returns false if that failed, so that the next shipment finds and reports the cause. */
+    /** Sends a heartbeat. Returns false if sending failed; the next shipment then finds and reports the cause. */
     boolean beat(boolean isLast) {
         Term own = term;
         boolean isSent;

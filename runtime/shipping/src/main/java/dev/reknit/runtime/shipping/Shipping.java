@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class Shipping implements ShippingListener {
     private static final Duration BACKUP_POLL = Duration.ofSeconds(5);
 
-    /** How long an operation that can do without the site waits for a silent one. */
+    /** How long an operation that does not depend on the site waits for a site that is not responding. */
     private static final long COURTESY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long LOOK_MILLIS = 50;
@@ -89,7 +89,8 @@ final class Shipping implements ShippingListener {
             tenure.shipSynchronously();
         }
         shipper = new Shipper(store, site, tenure, environment.clock(), settings.keys(), this);
-        // With a loss limit, each restart without the site would add that limit again to the possible loss.
+        // With a loss limit, the site must be reachable at start. Otherwise each restart without the site would
+        // increase the possible loss by that limit.
         needsSite = tenure.isNew() || settings.maxLossNanos() != Long.MAX_VALUE;
         backlog = new Backlog(environment.clock());
         meters = new MeterSet(environment.metrics(), name);
@@ -102,9 +103,10 @@ final class Shipping implements ShippingListener {
     }
 
     /**
-     * Begins to ship. A store that has reached the site before is opened without it, if calls do not depend on it.
+     * Starts shipping. A store that has reached the site before can be opened while the site is unreachable, provided
+     * that calls do not depend on the site.
      *
-     * @param site belongs to this from now on
+     * @param site the site, which this object owns from now on
      * @throws StoreException if the store must not be used
      */
     static Shipping start(
@@ -236,7 +238,7 @@ final class Shipping implements ShippingListener {
 
     private void renew(StoreLease held) throws IOException {
         if (!held.renew()) {
-            tenure.check(); // Gives a more precise message, if the takeover has already reached the site.
+            tenure.check(); // Throws with a more precise message if the takeover is already visible at the site.
             throw ended("another site has its lease");
         }
         signal();
@@ -295,7 +297,7 @@ final class Shipping implements ShippingListener {
         return limit == Long.MAX_VALUE || position <= backlog.shipped() || hasArrived() && backlog.lagNanos() < limit;
     }
 
-    /** Before the first shipment of a run, the age of the unshipped records is unknown. */
+    /** Returns whether this run has completed a shipment. Until then, the age of the unshipped records is unknown. */
     private boolean hasArrived() {
         return backlog.shipped() > 0;
     }
@@ -319,7 +321,10 @@ final class Shipping implements ShippingListener {
         return !hangs && await(log.round(), COURTESY_NANOS);
     }
 
-    /** Ships before the next erasure can break the pin again. A site that is known to be away is not waited for. */
+    /**
+     * Ships right after an erasure, before the next erasure can invalidate the pin again. Does not wait for a site that
+     * is known to be unavailable.
+     */
     void afterErasure() {
         if (trouble == null) {
             catchUp();
@@ -341,7 +346,7 @@ final class Shipping implements ShippingListener {
         }
     }
 
-    /** False if the site was silent for so long. */
+    /** Waits for some work and returns its result. Returns false if the site makes no progress for the given time. */
     private boolean await(CompletableFuture<Boolean> work, long nanos) {
         long began = System.nanoTime();
         while (!work.isDone() && silentNanos(began) < nanos) {

@@ -52,7 +52,7 @@ public record SiteAddress(URI uri, Map<String, String> parameters) {
             throw new IllegalArgumentException(
                     "the address has no host or bucket; write two slashes before it: " + uri.getScheme() + "://…");
         }
-        // Not the authority alone: a secret key of S3 may contain a slash.
+        // Search beyond the URL's authority for a password, because an S3 secret key may contain a slash.
         if (text.matches("[^/]*//([^/?]*:[^/?]*|[^/@?]*:(?!\\d+[/?]).*)@.*")) {
             throw new IllegalArgumentException("allowed: " + uri.getScheme() + "://…, without a password in it");
         }
@@ -93,7 +93,7 @@ public record SiteAddress(URI uri, Map<String, String> parameters) {
         try {
             return value == null ? null : Locations.path(value);
         } catch (LocationException e) {
-            // Without the value: it may be the secret itself instead of its file.
+            // The message omits the value, because the user may have given the secret itself instead of its file.
             throw new IllegalArgumentException("the parameter " + name + " must name a file: " + e.reason());
         }
     }

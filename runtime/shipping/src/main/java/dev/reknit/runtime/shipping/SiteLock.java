@@ -16,9 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * The exclusive right to change a repository at a site. A process creates an object with a random name and then lists:
- * it holds the lock if it sees no other. The holder keeps rewriting a second object. If that stays unchanged, a waiter
- * deletes the lock, which its holder notices before its next change. No clocks are compared.
+ * The exclusive right to change a repository at a site. A process creates a lock object with a random name and then
+ * lists the site; it holds the lock if it sees no other lock object. The holder keeps rewriting a second object as a
+ * heartbeat. If the heartbeat stays unchanged, a waiting process deletes the lock object, and the holder notices the
+ * deletion before its next change. No clocks are compared.
  */
 final class SiteLock implements AutoCloseable {
     private static final Duration BEAT = Duration.ofSeconds(5);
@@ -34,7 +35,8 @@ final class SiteLock implements AutoCloseable {
 
     private SiteLock(Site site) {
         this.site = site;
-        // If beats fail for long, check() reports the consequence.
+        // Heartbeat failures are ignored here. If they last long enough for the lock to be lost, check() reports the
+        // loss.
         beating = new Worker("reknit-backup-lock", BEAT, this::beat, failure -> {});
     }
 
@@ -69,7 +71,8 @@ final class SiteLock implements AutoCloseable {
         try {
             site.create(name, SharedFiles.thisProcess().getBytes(StandardCharsets.UTF_8));
         } catch (IOException perhapsFull) {
-            // Deleting backups needs the lock, and a full disk still accepts an empty file.
+            // The disk may be full. Deleting backups to free space requires the lock, and a full disk still accepts an
+            // empty file.
             site.create(name, new byte[0]);
         }
         if (!others().isEmpty()) {

@@ -51,10 +51,10 @@ public final class Standby implements AutoCloseable {
     /**
      * A state of the store at the site.
      *
-     * @param token of the term that shipped it, or has taken it over
+     * @param token the token of the term that shipped this state, or took it over
      * @param position the last position of its log
-     * @param time it has every call acknowledged before, by the primary's clock
-     * @param bytes the size of its files
+     * @param time the state includes every call acknowledged before this time, by the primary's clock
+     * @param bytes the total size of its files
      */
     public record Shipment(long token, long position, Instant time, long bytes) {}
 
@@ -72,9 +72,9 @@ public final class Standby implements AutoCloseable {
     }
 
     /**
-     * Overrides the quorum that the primary has named, whose lease a takeover needs.
+     * Overrides the quorum that the primary has named. A takeover must acquire the lease from this quorum.
      *
-     * @param members separated by commas; empty to do without a lost quorum
+     * @param members the comma-separated members; empty to take over without a quorum, if the quorum is lost
      */
     public void useQuorum(String members) {
         quorum = members;
@@ -220,7 +220,10 @@ public final class Standby implements AutoCloseable {
         }
     }
 
-    /** Gives a folder the bookkeeping of the displaced holder, which is not shipped as files. */
+    /**
+     * Copies the previous holder's metadata from its heartbeat into a folder, because that metadata is not shipped as
+     * files.
+     */
     private void inherit(Folder folder, Term takeover, Manifest state) throws IOException {
         Heartbeat beat = Heartbeat.read(site, takeover.token() - 1);
         if (beat == null) {

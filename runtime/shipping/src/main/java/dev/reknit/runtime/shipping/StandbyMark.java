@@ -37,8 +37,8 @@ record StandbyMark(long token, long claim, long position, boolean whole, long wr
     }
 
     /**
-     * A journal without records counts as unused: an application leaves one if it was started on a new disk and
-     * rejected.
+     * Returns whether a folder is unused. A journal without records counts as unused, because an application leaves
+     * such a journal behind if it is started on a new disk and then rejected.
      */
     private static boolean isUnused(Folder folder) throws IOException {
         return folder.list().stream().allMatch(each -> StoreLayout.isOwn(each) && !each.equals(Ticket.FILE))

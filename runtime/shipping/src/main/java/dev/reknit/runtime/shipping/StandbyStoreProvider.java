@@ -88,7 +88,7 @@ public final class StandbyStoreProvider implements StoreProvider {
         }
     }
 
-    /** Holds its folder, since objects are read from the files whenever they are constructed. */
+    /** A store that keeps its folder open, because objects are read from the files whenever they are constructed. */
     private static final class StandbyStore extends ForwardingStore {
         private final Folder folder;
 

@@ -35,8 +35,8 @@ final class StoreLease implements AutoCloseable {
     }
 
     /**
-     * Acquires the lease, and waits for that of a dead holder to expire. That can take two lease lengths, because a
-     * member that missed the last renewal starts counting now.
+     * Acquires the lease, waiting for a dead holder's lease to expire if necessary. The wait can take two lease
+     * lengths, because a quorum member that missed the last renewal only starts counting now.
      *
      * @throws IOException if the holder keeps renewing the lease
      */

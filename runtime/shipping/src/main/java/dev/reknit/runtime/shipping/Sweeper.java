@@ -20,10 +20,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains one cargo at its site: detects lost and damaged objects, and deletes old generations once the current one
- * has been read back. Of the generations superseded within the grace period it keeps a bounded sample: the previous
- * one, the last of the previous run, and for each quarter of the period the first, and the first that ended a run. Not
- * thread-safe.
+ * Maintains one cargo at its site: detects lost and damaged objects, and deletes old generations once the current
+ * generation has been read back. Not thread-safe.
+ *
+ * <p>It keeps a bounded sample of the generations that were superseded within the grace period: the previous
+ * generation, the last generation of the previous run, and, for each quarter of the period, the first generation and
+ * the first generation that ended a run.
  */
 final class Sweeper {
     private static final int SAMPLES = 4;
@@ -58,10 +60,11 @@ final class Sweeper {
     }
 
     /**
-     * Sweeps. That is safe at any later time, because no later index uses an object that this one has made obsolete.
+     * Verifies the objects of a generation, and deletes obsolete objects. This is safe even if newer generations have
+     * been shipped since, because no later index uses an object that this generation has made obsolete.
      *
      * @param current a generation that was {@linkplain Tenure#confirm confirmed}
-     * @return its objects that are missing or damaged; nothing was deleted if there are any
+     * @return the generation's objects that are missing or damaged; nothing was deleted if there are any
      */
     Set<String> sweep(Upload.Generation current, long now) throws IOException {
         Map<String, List<Extent>> needed = Map.copyOf(current.objects());
@@ -121,7 +124,10 @@ final class Sweeper {
         return isIntact;
     }
 
-    /** A generation needs the objects that its index names, and all that follow it up to the next index. */
+    /**
+     * Returns the objects that no retained generation needs. A generation needs the objects that its index names, and
+     * all objects that follow that index up to the next index.
+     */
     private List<ObjectName> obsolete(List<ObjectName> all, Manifest current, long now) throws IOException {
         List<ObjectName> earlier = all.stream()
                 .filter(each -> ObjectName.ORDER.compare(each, current.name()) < 0)
@@ -184,7 +190,8 @@ final class Sweeper {
     }
 
     /**
-     * Indexes go first, so that none is offered without its data; oldest first, so that an erasure is not forgotten.
+     * Deletes objects. Indexes are deleted first, so that no index is ever listed without its data. Older objects are
+     * deleted before newer ones, so that the record of an erasure outlives the erased data.
      */
     private void delete(List<ObjectName> obsolete) throws IOException {
         for (boolean indexes : List.of(true, false)) {

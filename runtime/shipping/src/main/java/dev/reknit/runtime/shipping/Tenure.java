@@ -19,17 +19,18 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The right of one store to ship to one site, by its {@link Terms}. A {@link StoreFailedException} from here means that
- * it has none, and has to end. One thread begins terms; any may confirm them.
+ * The right of one store to ship to one site, as determined by the site's {@link Terms}. A {@link StoreFailedException}
+ * from this class means that the store does not have this right, and must stop. Only one thread begins terms; any
+ * thread may confirm them.
  */
 final class Tenure {
-    /** The object by which an operator says that a site is empty because it was lost. */
+    /** The name of the object that an operator creates to confirm that the site is empty because its data was lost. */
     private static final String REFILL = "refill";
 
     static final String GONE =
             "the shipped data is gone; mount it, or if it is lost, put an empty file named " + REFILL + " there";
 
-    /** A holder without a heartbeat object that has shipped nothing for so long is not waited for. */
+    /** A holder that has no heartbeat object, and has shipped nothing for this long, is not waited for. */
     private static final Duration LONG_AGO = Duration.ofMinutes(10);
 
     private final Site site;
@@ -75,7 +76,10 @@ final class Tenure {
         return ticket().token() == 0;
     }
 
-    /** The last term at the site, which is of this store; null if the site is empty. */
+    /**
+     * Returns the last term at the site, or null if the site is empty. Throws if that term does not belong to this
+     * store.
+     */
     @Nullable
     Term check() throws IOException {
         Term last = terms.last();
@@ -145,8 +149,9 @@ final class Tenure {
     }
 
     /**
-     * A copy of the folder has the ticket too. The last holder is known to be gone if it used this very folder, whose
-     * lock this process has, or needed the lease that this process has.
+     * Returns whether the last term may belong to a process that runs on a copy of this folder, since a copy has the
+     * same ticket. The last holder is known to be gone if it used this very folder, which this process has locked, or
+     * if it needed the lease that this process now holds.
      */
     private boolean mayBeAnothers(Term last) throws IOException {
         if (last.isTakeover()
@@ -183,7 +188,8 @@ final class Tenure {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
         } catch (IOException notLinux) {
-            // Without a readable start of the system, only this process is known to be on it.
+            // Identify the system by the start time of process 1. If that is unreadable, use this process, so that no
+            // other process is assumed to run on the same system.
             ProcessHandle first = ProcessHandle.of(1)
                     .filter(each -> each.info().startInstant().isPresent())
                     .orElse(ProcessHandle.current());
@@ -258,7 +264,10 @@ final class Tenure {
         return next == null;
     }
 
-    /** Writes the object of a term again that has expired or is damaged, if the site is otherwise still this term's. */
+    /**
+     * Rewrites a term's object after it has expired or been damaged, provided that no other term has begun at the site.
+     * Returns whether the object was rewritten.
+     */
     private boolean renew(Term term) throws IOException {
         Term last = terms.last();
         if (!term.equals(last) && !Term.lost(term.token()).equals(last)) {

@@ -43,7 +43,7 @@ final class Upload {
     /** The files whose sent extents are known to be a prefix of their valid content. */
     private final Set<String> compared = new HashSet<>();
 
-    /** The files that are damaged or missing locally, so that the site's copy stands in. */
+    /** The files that are damaged or missing locally, and for which the site's copy is used instead. */
     private final Set<String> substituted = new HashSet<>();
 
     private final Set<String> lost = new HashSet<>();
@@ -113,7 +113,7 @@ final class Upload {
         return sent.keySet();
     }
 
-    /** Opens the content that the next shipment gives a file. */
+    /** Opens the content that a file will have at the site after the next shipment. */
     DataFile open(String name, Folder local) throws IOException {
         return (substituted.contains(name) ? new ShippedFolder(download, sent) : local).open(name);
     }
@@ -290,7 +290,10 @@ final class Upload {
             this.bundler = bundler;
         }
 
-        /** A small extent merges with a comparable number of bytes behind it, so that a segment has few. */
+        /**
+         * Plans the file's existing extents. A small extent is merged with the bytes that follow it if they are of
+         * comparable size, so that a segment consists of few extents.
+         */
         FilePlan compacting(Predicate<Extent> mustMove) throws IOException {
             List<Extent> had = sent(part.name()).extents();
             int firstMerged = had.size();
@@ -315,7 +318,10 @@ final class Upload {
             return this;
         }
 
-        /** The local file may have been damaged since it was shipped. */
+        /**
+         * Reads a shipped extent from the local file. Fetches it from the site instead if the local file has been
+         * damaged or deleted since it was shipped.
+         */
         private byte[] reread(Extent extent, long at) throws IOException {
             ByteBuffer bytes = ByteBuffer.allocate(extent.length());
             try (DataFile file = folder.open(part.name())) {

@@ -87,7 +87,8 @@ final class Worker {
                 }
                 retryNanos = Math.min(LONGEST_RETRY_NANOS, Math.max(FIRST_RETRY_NANOS, 2 * retryNanos));
                 if (e instanceof StoreCorruptException) {
-                    // Damage is persistent, and detecting it again may read the whole store.
+                    // Back off for longer, because damage is persistent, and detecting it again may read the whole
+                    // store.
                     retryNanos += DAMAGE_BACKOFF * (System.nanoTime() - began);
                 }
             }

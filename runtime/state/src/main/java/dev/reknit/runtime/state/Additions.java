@@ -18,9 +18,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the elements, keys and values that were added to a collection since it was copied, by identity. A tracked
- * collection would have reported each of these too, and perhaps more. So if two processes report equally many
- * additions, they report the same ones.
+ * Finds, by identity, the elements, keys and values that were added to a collection since it was copied. A tracked
+ * collection would have reported all of these additions too, and perhaps more. So if two processes report the same
+ * number of additions, they report the same additions.
  *
  * @hidden Internal; not part of the API.
  */
@@ -47,7 +47,10 @@ public final class Additions {
     private final Contents before;
     private final Contents now;
 
-    /** The unmatched entries: the copy's values by key, and (in {@code come}) the collection's positions. */
+    /**
+     * The unmatched entries. {@code gone} holds those of the copy, as values by key, and {@code come} holds the
+     * positions of those in the collection.
+     */
     private final Map<@Nullable Object, List<@Nullable Object>> gone = new IdentityHashMap<>(4);
 
     private final List<Integer> come = new ArrayList<>();
@@ -71,7 +74,7 @@ public final class Additions {
         }
     }
 
-    /** Iterates over both in parallel, which matches nearly all entries without hashing. */
+    /** Iterates over the copy and the collection side by side, which matches nearly all entries without hashing. */
     private void match() {
         int old = 0;
         int at = 0;
@@ -129,7 +132,10 @@ public final class Additions {
         }
     }
 
-    /** Elements count as keys without values. */
+    /**
+     * The contents of a map or collection, as keys and values. The elements of a collection are treated as keys without
+     * values.
+     */
     private static final class Contents {
         private final @Nullable Object[] keys;
         private final @Nullable Object @Nullable [] values;

@@ -43,7 +43,8 @@ public final class ArrayLog {
         if (from < 0 || count <= 0 || count > length - from) {
             return;
         }
-        // The hash of a command depends on the kind of entry, and must match the hashes of stored commands.
+        // The choice between a whole copy and element entries affects a command's hash, which must match the hashes of
+        // stored commands. So within a replayable call, any range of more than four elements is saved as a whole copy.
         if (count > 4 && (count > length / ELEMENT_COST || log.isInRepeatable())) {
             all(array, log);
         } else {

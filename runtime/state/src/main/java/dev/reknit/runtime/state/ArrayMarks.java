@@ -71,7 +71,7 @@ final class ArrayMarks {
         }
     }
 
-    /** The extent of the array that must be saved before a write. */
+    /** How much of an array must be saved before a write. */
     enum Save {
         NOTHING,
         ELEMENT,

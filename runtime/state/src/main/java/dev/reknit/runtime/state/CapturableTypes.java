@@ -12,13 +12,13 @@ public final class CapturableTypes {
     /** How the instances of a type are treated. */
     public enum Kind {
         /**
-         * The reference is kept: they are immutable, or not part of the state, such as locks and
-         * loggers.
+         * Only the reference is kept, because the instances are immutable or are not part of the state, such as locks
+         * and loggers.
          */
         SHARED,
         /** Their contents are saved and restored. */
         CAPTURED,
-        /** They, and instances of any subclass, cannot be captured. */
+        /** Instances of the type, and of all its subclasses, cannot be captured. */
         REFUSED,
         /** Depends on the fields of the class, or on the instance at run time. */
         UNKNOWN
@@ -34,11 +34,11 @@ public final class CapturableTypes {
     }
 
     /**
-     * The verdict on fields of a type. Loads no class of that name.
+     * Returns the classification of fields of the named type, without loading the class.
      *
-     * @param className a binary name, such as {@code java.util.Map$Entry}, or a primitive type's
-     * @return {@link Kind#UNKNOWN} for classes of the application, and for types of the JDK that
-     *     may have an instance with another verdict: interfaces, {@code Object}, abstract classes
+     * @param className a binary name, such as {@code java.util.Map$Entry}, or the name of a primitive type
+     * @return {@link Kind#UNKNOWN} for application classes, and for JDK types whose instances may be classified
+     *     differently: interfaces, {@code Object} and abstract classes
      */
     public static Verdict verdict(String className) {
         TypeRules.Rule rule = TypeRules.named(className);

@@ -180,7 +180,10 @@ final class Capture implements Codec.References {
         }
     }
 
-    /** Libraries cache this view beside its map. Restoring the map replaces its entries, which is no damage. */
+    /**
+     * Returns whether an object is the entry set of a JDK map. Libraries cache this view next to its map. The view need
+     * not be captured, because it is harmless that restoring the map replaces its entries.
+     */
     private static boolean isEntrySet(Object object) {
         return TypeRules.isJdk(object.getClass()) && object.getClass().getName().contains("EntrySet");
     }

@@ -14,11 +14,11 @@ public final class CheckpointCallSites {
     private CheckpointCallSites() {}
 
     /**
-     * The guard of a method; called by the JVM when a call site first runs.
+     * Returns a constant call site for the guard of a method. Called by the JVM when the call site first runs.
      *
-     * @param caller the woven class and its rights
+     * @param caller a lookup with the access rights of the woven class
      * @param method the method's name
-     * @param type of the call site; its result is a {@link CheckpointGate}
+     * @param type the type of the call site, whose result is a {@link CheckpointGate}
      * @param descriptor the method's descriptor
      */
     public static CallSite gate(MethodHandles.Lookup caller, String method, MethodType type, String descriptor) {

@@ -4,7 +4,10 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.concurrent.Callable;
 
-/** Recognizes the functions through which unwoven code can reach parts that no touch has copied. */
+/**
+ * Recognizes function objects through which unwoven code can reach parts of the state that have not yet been copied on
+ * access.
+ */
 final class Closures {
     private enum Kind {
         /** A woven lambda or task with captured objects. It may return any part, or run on another thread. */

@@ -89,7 +89,8 @@ public interface CommitListener {
     }
 
     /**
-     * Returns whether the object is replicated. A thread that has a scope open on it must not wait for its calls then.
+     * Returns whether the object is replicated. If so, a thread that has a scope open on the object must not wait for
+     * the object's calls.
      */
     default boolean isReplicated() {
         return false;

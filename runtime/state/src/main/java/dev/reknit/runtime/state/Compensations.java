@@ -17,7 +17,10 @@ final class Compensations {
         committed.add(listener);
     }
 
-    /** Ends the scope. Its commits may include changes of the enclosing one, so they pass on after a rollback, too. */
+    /**
+     * Ends the scope, and passes its committed objects to the enclosing scope. This happens even after a rollback,
+     * because the commits may include changes made by the enclosing scope.
+     */
     void end(@Nullable Compensations enclosing) {
         if (!committed.isEmpty()) {
             if (enclosing != null) {

@@ -17,13 +17,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the nearest difference between two {@linkplain DeepCopy deep copies}. It walks both breadth-first, and assumes
- * that a pair is equal when it meets it again, so cycles end. The elements of unordered collections are paired by a
- * shallow hash, and by a trial comparison where that is ambiguous.
+ * Finds the difference between two {@linkplain DeepCopy deep copies} that is nearest to the root. It walks both copies
+ * breadth-first, and assumes that a pair of nodes it has already visited is equal, so that cycles terminate. The
+ * elements of unordered collections are paired by a shallow hash, and by a trial comparison where the hash is
+ * ambiguous.
  *
- * <p>Two kinds of differences are expected, and ignored: the values that a constructor sets through final fields, which
- * recovery does not replace, and the caches of library objects. Those are transient fields that are null in one copy,
- * and all internals of objects that have the same hash and text. The application's objects in them still count.
+ * <p>Two kinds of differences are expected, and ignored. The first is values that a constructor sets through final
+ * fields, which recovery does not replace. The second is the caches of library objects, meaning transient fields that
+ * are null in one copy, and all internals of objects that have the same hash and text. Application objects within those
+ * caches are still compared.
  */
 final class CopyComparison {
 
@@ -155,7 +157,10 @@ final class CopyComparison {
         return node.object != null && node.object.getClass().isArray();
     }
 
-    /** Recovery rebuilds the arrays of a library object, and the identity hashes of its elements change. */
+    /**
+     * Returns whether a node is a library object whose arrays cannot be compared by position. Recovery rebuilds such
+     * arrays, and the identity hashes of their elements change.
+     */
     private static boolean isRebuiltTable(Node node) {
         return node.isLibrary
                 && node.fields.stream()
@@ -224,7 +229,10 @@ final class CopyComparison {
         return place.next("[" + step + "]", actual, expected, !isMutable(place.actual));
     }
 
-    /** Elements without a match are paired with each other last, which yields the path to their difference. */
+    /**
+     * Pairs the elements of two unordered collections. Elements without a match are paired with each other last, so
+     * that the comparison yields the path to their difference.
+     */
     private void pairElements(Place place) {
         Map<Integer, List<Node>> candidates = new HashMap<>();
         for (Node each : place.expected.elements) {
@@ -298,7 +306,7 @@ final class CopyComparison {
         return text.length() > MAX_KEY_LENGTH ? text.substring(0, MAX_KEY_LENGTH) + "..." : text;
     }
 
-    /** Leaves out the text of a value, which may be confidential. */
+    /** Describes a node for a message. Omits the text of a value, which may be confidential. */
     private static String describe(Node node) {
         Object object = node.object;
         if (node.value instanceof DeepCopy.Unreadable unreadable) {

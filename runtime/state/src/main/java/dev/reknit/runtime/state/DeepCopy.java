@@ -78,7 +78,7 @@ final class DeepCopy {
         Form form = Form.OBJECT;
         boolean ordered;
 
-        /** For a value its contents; for an object the name of its class. */
+        /** The contents if this node is a value, or the class name if it is an object. */
         @Nullable
         Object value;
 
@@ -312,7 +312,10 @@ final class DeepCopy {
         }
     }
 
-    /** Sorts the characters of the text, since the order of a hash table depends on its history. */
+    /**
+     * Returns the hash code and text of an object, or null if they cannot be computed. The characters of the text are
+     * sorted, because the iteration order of a hash table depends on its history.
+     */
     private static @Nullable String summary(Object object) {
         try {
             char[] text = object.toString().toCharArray();

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** For objects that hold a sequence of others: arrays, lists, queues, sets, references. */
+/** The codec for objects that hold a sequence of other objects: arrays, lists, queues, sets and references. */
 final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
     private final Function<T, @Nullable Object[]> get;
     private final BiConsumer<T, @Nullable Object[]> set;
@@ -19,11 +19,17 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
     enum Asks {
         /** No dependency: the sequence is the order of insertion. */
         NOTHING,
-        /** On their order or equality. An unchanged sequence shows that the container is intact. */
+        /**
+         * The container depends on the order or equality of its elements. An unchanged sequence shows that the
+         * container is intact.
+         */
         ORDER,
-        /** On their hash codes: an element may be present, yet not be found. The iteration order is unspecified. */
+        /**
+         * The container depends on the hash codes of its elements, so an element may be present and yet not be found.
+         * The iteration order is unspecified.
+         */
         HASH,
-        /** Not on its elements, but on a backing collection that is restored separately. */
+        /** The container does not depend on its elements, but on a backing collection that is restored separately. */
         SOURCE
     }
 
@@ -38,7 +44,7 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
         return new ElementsCodec<>(get, set, Asks.NOTHING);
     }
 
-    /** An immutable object that holds others. */
+    /** Returns a codec for an immutable object that holds another object. */
     static <T> ElementsCodec<T> holder(Function<T, @Nullable Object> held) {
         return slots(object -> new @Nullable Object[] {held.apply(object)}, (object, same) -> {});
     }
@@ -119,7 +125,7 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
         return true;
     }
 
-    /** Whether both have the same objects equally often. */
+    /** Returns whether both arrays contain the same objects, each the same number of times. */
     private static boolean sameElements(@Nullable Object[] one, @Nullable Object[] other) {
         Map<@Nullable Object, Integer> surplus = new IdentityHashMap<>();
         for (int i = 0; i < one.length; i++) {

@@ -141,7 +141,7 @@ abstract class EntryStack {
         return numbers[--numberCount];
     }
 
-    /** Removes an entry. One that is not the last leaves an unused gap. */
+    /** Removes an entry. Removing an entry other than the last leaves an unused gap. */
     final void drop(long start, int toReferences) {
         if (toReferences == referencesDone) {
             referencesDone = references(start);
@@ -174,8 +174,9 @@ abstract class EntryStack {
     }
 
     /**
-     * Leaves the {@link Undo} references in place. The next call usually has the same kinds of entries at the same
-     * positions, and need not store them again: with G1, storing a reference in an old array costs a fence.
+     * Clears the entries, but leaves their {@link Undo} references in place. The next call usually has the same kinds
+     * of entries at the same positions, and then need not store those references again. This matters because with G1,
+     * storing a reference in an old array costs a fence.
      */
     private void clearAllButKinds(int toReferences) {
         int endOfNumbers = numbersDone;

@@ -17,7 +17,9 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
 
     private final Slot[] slots;
 
-    /** Whether any field is reported when it changes: one that is neither final nor volatile. */
+    /**
+     * Whether the class has any field whose changes are reported, that is, a field that is neither final nor volatile.
+     */
     private final boolean anyReported;
 
     /** One field; without a setter if it is final. */
