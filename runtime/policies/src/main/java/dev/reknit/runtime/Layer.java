@@ -4,9 +4,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A policy's part in one call. Attempts pass it inward ({@link #before}) and outward with their outcome
- * ({@link #after}); its decisions are the same for blocking and asynchronous calls. It is used by one thread at a time,
- * though not always by the same.
+ * A policy's part in one call. Attempts pass through the layer inward ({@link #before}) and, with their outcome,
+ * outward ({@link #after}). Its decisions are the same for blocking and asynchronous calls. A layer is used by one
+ * thread at a time, though not always by the same thread.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -15,8 +15,8 @@ public interface Layer {
     long PASS = -1;
 
     /**
-     * A decision of {@link #after}: the outcome that this layer put in place may be a stage; it passes outward once
-     * that has completed. Like {@link #PASS} for a method that does not return a stage.
+     * A decision of {@link #after}: the outcome that this layer has set may be a stage, and passes outward once that
+     * stage has completed. Equivalent to {@link #PASS} for a method that does not return a stage.
      */
     long AWAIT = -2;
 
@@ -51,7 +51,8 @@ public interface Layer {
     }
 
     /**
-     * Decides how attempts are run that have passed {@link #before}, first ones that took the {@link Detour} included.
+     * Decides how to run the attempts that have passed {@link #before}, including first attempts that took the
+     * {@link Detour}.
      *
      * @param attempt runs the attempt
      * @return the invoker to run instead, or the argument
@@ -70,8 +71,8 @@ public interface Layer {
     }
 
     /**
-     * Decides on the outcome of an attempt, which {@link Run#failure()} and {@link Run#value()} give and
-     * {@link Run#fail} and {@link Run#succeed} replace.
+     * Decides on the outcome of an attempt. Read the outcome with {@link Run#failure()} and {@link Run#value()}, and
+     * replace it with {@link Run#fail} or {@link Run#succeed}.
      *
      * @return {@link #PASS}, {@link #AWAIT}, or how many nanoseconds to wait (0 or more) before the attempt is retried
      *     from this layer inward
@@ -79,7 +80,7 @@ public interface Layer {
      */
     long after() throws Throwable;
 
-    /** The wait that {@link #after} asked for was interrupted; the outcome passes outward. */
+    /** Called if the wait that {@link #after} requested was interrupted. The outcome then passes outward. */
     default void interrupted() {}
 
     /**

@@ -26,7 +26,7 @@ final class LayerChain {
     /** The outermost layer that the first attempt has already left; the number of layers if it left none. */
     private final int left;
 
-    /** The layer whose turn it is. Attempts are made inside the last. */
+    /** The index of the current layer. Attempts are made inside the last layer. */
     private int at;
 
     /** The innermost layer that has admitted the attempt and has not received its outcome. */
@@ -38,13 +38,16 @@ final class LayerChain {
     /** The failure that a layer has replaced with a stage; null while there is no such stage. */
     private @Nullable Throwable replaced;
 
-    /** The stage that the layer at {@link #at} needs to complete before it admits the attempt. */
+    /** The stage that must complete before the layer at {@link #at} admits the attempt. */
     private @Nullable CompletionStage<?> admission;
 
     private long waitNanos;
     private boolean skipsAttempt;
 
-    /** Selects the failures that belong to the owner of the caller's transaction; null outside of one. */
+    /**
+     * Selects the failures that must be passed on to the owner of the caller's transaction; null outside of a
+     * transaction.
+     */
     private final @Nullable Predicate<Throwable> ofCallersTransaction;
 
     /** Whether the outcome is a policy's rejection, so that the attempt has changed nothing. */
@@ -58,7 +61,7 @@ final class LayerChain {
         ADMISSION,
         /** Wait {@link #waitNanos()}, then proceed. */
         WAIT,
-        /** Wait for the stage that is the value, then settle again. */
+        /** Wait for the stage that is the run's current value, then continue passing the outcome outward. */
         AWAIT,
         /** Hand the outcome to the caller. */
         DONE
@@ -110,7 +113,9 @@ final class LayerChain {
         return attempt;
     }
 
-    /** Returns whether the first attempt has already left some policies, so that only the outer ones are consulted. */
+    /**
+     * Returns whether the first attempt has already left some policies, so that only the outer policies are consulted.
+     */
     boolean areLeft() {
         return left < layers.length;
     }
@@ -216,7 +221,10 @@ final class LayerChain {
         return Step.DONE;
     }
 
-    /** Returns whether the current layer would go on in a transaction that contains the rows of the failed attempt. */
+    /**
+     * Returns whether a failure must skip the current layer, which would otherwise continue in a transaction that
+     * contains the rows written by the failed attempt.
+     */
     private boolean mustPassOn(@Nullable Throwable failure) {
         return ofCallersTransaction != null
                 && failure != null
@@ -318,7 +326,7 @@ final class LayerChain {
     Step rejected(Throwable rejection) {
         if (admission != null) {
             admission = null;
-            // An outer layer may have stopped waiting just as this one admitted the attempt.
+            // An outer layer may have stopped waiting just as this layer admitted the attempt.
             leave(layers[at]);
         }
         run.reject(rejection);
@@ -336,7 +344,7 @@ final class LayerChain {
 
     /**
      * Handles a cancellation by the caller. Notifies every layer that has admitted the call, from the innermost
-     * outward, and also the one whose admission is pending, since it may be about to grant it.
+     * outward. The layer whose admission is pending is notified too, since it may be about to admit the call.
      */
     void cancelled() {
         run.cancelled();
@@ -356,7 +364,7 @@ final class LayerChain {
         }
     }
 
-    /** The layer that is being asked for admission has set the outcome. */
+    /** Skips the attempt, because the layer that is being asked for admission has already set the outcome. */
     void skipAttempt() {
         skipsAttempt = true;
     }

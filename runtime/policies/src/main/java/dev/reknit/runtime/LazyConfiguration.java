@@ -79,7 +79,10 @@ final class LazyConfiguration implements Runnable {
         return configuration == null && probe(loader);
     }
 
-    /** Shares the lock with {@link #create}, so that the configuration knows of every loader that was found empty. */
+    /**
+     * Returns whether no source has settings for a class loader. Uses the same lock as {@link #create}, so that the
+     * configuration knows of every loader that was found empty.
+     */
     private synchronized boolean probe(@Nullable ClassLoader loader) {
         if (configuration != null) {
             return false;

@@ -4,10 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A listener that is handling an event. The frames of a thread form a stack, and a listener on that stack receives no
- * further events. Otherwise one that sends a message through a guarded method would be notified of its failure, send
- * another, and never finish.
+ * further events. Otherwise a listener that sends a message through a guarded method would be notified when that call
+ * fails, send another message, and never finish.
  *
- * @param outer the frame of the listener that caused the event; null if none did
+ * @param outer the frame of the listener that caused the event; null if no listener did
  */
 record ListenerFrame(Object listener, @Nullable ListenerFrame outer) {
     private static final ThreadLocal<@Nullable ListenerFrame> CURRENT = new ThreadLocal<>();
@@ -17,7 +17,7 @@ record ListenerFrame(Object listener, @Nullable ListenerFrame outer) {
         return CURRENT.get();
     }
 
-    /** Makes a frame the top one of this thread. */
+    /** Sets this thread's top frame. */
     static void setCurrent(@Nullable ListenerFrame frame) {
         CURRENT.set(frame);
     }

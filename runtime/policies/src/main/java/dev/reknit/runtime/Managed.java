@@ -10,6 +10,6 @@ public interface Managed {
     /** Returns the type in the object name: {@code CircuitBreaker} of {@code dev.reknit:type=CircuitBreaker}. */
     String beanType();
 
-    /** The public MXBean interface, which this implements. */
+    /** Returns the public MXBean interface that this object implements. */
     Class<?> beanInterface();
 }

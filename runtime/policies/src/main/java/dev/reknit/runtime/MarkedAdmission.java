@@ -4,8 +4,8 @@ import dev.reknit.runtime.repeat.FirstAttempts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outermost admission of a plan whose first attempts need a mark. If the call does not leave through it, the {@link
- * Run} takes the mark over.
+ * The outermost admission of a plan whose first attempts need a mark. If the call does not leave through this
+ * admission, the {@link Run} takes over the mark.
  */
 record MarkedAdmission(Admission admission, FirstAttempts attempts) implements Admission {
     @Override

@@ -96,7 +96,10 @@ final class MetaAnnotations {
         }
     }
 
-    /** Excludes the JDK's and Reknit's annotations, since reading those on them generates a proxy class for each. */
+    /**
+     * Returns whether an annotation may carry others. The JDK's and Reknit's annotations are excluded, since reading
+     * their meta-annotations generates a proxy class for each.
+     */
     private static boolean mayCarry(Class<?> annotation) {
         return annotation != Guards.class
                 && !annotation.getName().startsWith("java.")

@@ -9,16 +9,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the policies of an annotated method for an engine that intercepts calls instead of rewriting code, such as an
- * aspect. Plans, order, configuration, events and meters are those of a woven method, but calls pass the policies in
- * {@linkplain SharedPath code that all methods share}.
+ * aspect. Plans, order, configuration, events and meters are the same as for a woven method, but calls pass the
+ * policies in {@linkplain SharedPath code that all methods share}.
  *
  * <p>The plan is built at the first call. If that fails, an error is logged and the method runs unguarded.
  * {@link dev.reknit.Checkpointed} is not a call policy; {@code state.CheckpointGate} applies it within each attempt.
  * Thread-safe.
  *
- * <p>An aspect has the call as an object, so the class needs no gate. Calling the body by the name that AspectJ gives
- * it would depend on a detail of its compiler, and entering the method again with a mark on the thread would slow down
- * every call.
+ * <p>An aspect receives the call as an object, so the guarded class needs no gate. The alternatives are worse: calling
+ * the body by the name that AspectJ gives it would depend on a detail of that compiler, and entering the method again
+ * with a mark on the thread would slow down every call.
  *
  * @hidden Internal; not part of the API.
  */
@@ -42,11 +42,13 @@ public final class MethodGuard {
 
     /** One call of the method, whose attempts run the method's own body. */
     public interface Call extends Attempt {
-        /** The object that the method is called on; null for a static method. */
+        /** Returns the object that the method is called on; null for a static method. */
         @Nullable
         Object self();
 
-        /** The arguments, primitives boxed; asked for only where a policy needs them, and not changed. */
+        /**
+         * Returns the arguments, with primitives boxed. Called only if a policy needs them. The array is not modified.
+         */
         @Nullable
         Object[] arguments();
     }
@@ -110,8 +112,8 @@ public final class MethodGuard {
     }
 
     /**
-     * Runs code that calls the method once, and disables the woven policies for that call. A failure that precedes the
-     * body, such as that of a stub, is wrapped in an {@code UnguardedFailure}.
+     * Runs code that calls the method once, and disables the woven policies for that call. A failure that occurs before
+     * the body runs, such as one thrown by a stub, is wrapped in an {@code UnguardedFailure}.
      */
     public @Nullable Object bypass(Attempt entry) throws Throwable {
         return bypass == null ? entry.make() : bypass.enter(entry);

@@ -31,7 +31,7 @@ public final class MethodStatus {
         meters.watchOutagesSince(knownSince, new NanoTime(environment.clock()));
     }
 
-    /** Not a method reference, which would slow down the first call. */
+    /** A record rather than a method reference, whose linking would slow down the first call. */
     private record NanoTime(Clock clock) implements LongSupplier {
         @Override
         public long getAsLong() {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the {@link Observer}s: the runtime's own, and those of each class loader with guarded methods. Each loader is
- * searched, because an agent's runtime cannot see an application's observers, nor can another application.
+ * searched, because an application's observers are visible neither to an agent's runtime nor to another application.
  */
 final class Observers implements Runnable {
     private static final long DELAY_MILLIS = 500;
@@ -98,7 +98,10 @@ final class Observers implements Runnable {
         }
     }
 
-    /** Starts each on its own thread, because one may never return, such as an exporter that runs in a loop. */
+    /**
+     * Starts each observer on its own thread, because an observer may never return, such as an exporter that runs in a
+     * loop.
+     */
     static void begin(List<Observer> observers, Environment environment) {
         for (Observer each : observers) {
             String name = each.getClass().getName();

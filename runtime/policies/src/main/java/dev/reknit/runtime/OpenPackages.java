@@ -3,8 +3,8 @@ package dev.reknit.runtime;
 import java.util.List;
 
 /**
- * Opens a package to all of Reknit's modules if the application has opened it to one, because several of them use
- * reflection on its objects.
+ * Opens a package to all of Reknit's modules if the application has opened it to one of them, because several of these
+ * modules use reflection on the application's objects.
  *
  * @hidden Internal; not part of the API.
  */

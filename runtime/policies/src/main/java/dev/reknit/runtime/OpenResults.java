@@ -16,8 +16,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The closeable results of one call. Those that nobody receives are closed when the call ends, because until then a
- * later attempt may return the same object. Results that arrive afterwards are closed at once. Thread-safe.
+ * The closeable results of one call. Results that the application does not receive are closed only when the call ends,
+ * because until then a later attempt may return the same object. Results that arrive afterwards are closed at once.
+ * Thread-safe.
  */
 final class OpenResults {
     private final Run run;
@@ -38,7 +39,7 @@ final class OpenResults {
         }
     }
 
-    /** Leaves the results in a failure to the application. */
+    /** Leaves the results that a failure carries open, so that the application can use and close them. */
     synchronized void handOver(Throwable failure) {
         for (Object each : carriedBy(failure)) {
             open.remove(each);
@@ -110,7 +111,10 @@ final class OpenResults {
         }
     }
 
-    /** A method that returns its object, an argument or a field does not pass on ownership. */
+    /**
+     * Returns whether the application still holds a result. A method that returns its receiver, an argument or a field
+     * does not pass on ownership.
+     */
     private boolean isHeldByApplication(Object result) {
         Object self = run.self();
         PooledMethod.Call pool = run.poolCall();

@@ -44,7 +44,10 @@ final class OutcomePredicate {
         return new OutcomePredicate(found);
     }
 
-    /** Links those of some methods that are predicates. Method handles spare successful calls an argument array. */
+    /**
+     * Links the given methods that are predicates. Method handles are used so that successful calls allocate no
+     * argument array.
+     */
     static List<Overload> link(MethodHandles.Lookup lookup, List<Method> named, boolean staticOnly) {
         List<Overload> found = new ArrayList<>();
         for (Method each : named) {

@@ -1,8 +1,9 @@
 package dev.reknit.runtime;
 
 /**
- * Opens packages of an application to a module of Reknit's. Only a module to which a package is open can pass that on, so each
- * of Reknit's modules has an opener of its own, as a service for {@link OpenPackages}.
+ * Opens packages of an application to one of Reknit's modules. Only a module to which a package is already open can
+ * open it to another module. Each of Reknit's modules therefore has its own opener, as a service for
+ * {@link OpenPackages}.
  *
  * @hidden Internal; not part of the API.
  */

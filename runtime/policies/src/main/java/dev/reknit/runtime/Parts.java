@@ -19,16 +19,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Loads the implementations of a service: the runtime's own, and those that a {@link ServiceLoader} finds.
  *
- * <p>The runtime's own are named in code, here and in {@link Providers}, because a merged jar may lose service files.
- * Each jar of the runtime also lists the classes that are loaded by name in a service file named after this class. That
- * file is never loaded: it makes the Shade plugin keep them when it minimizes a jar.
+ * <p>The runtime's own implementations are named in code, here and in {@link Providers}, because a merged jar may lose
+ * service files. Each jar of the runtime also has a service file, named after this class, that lists the classes that
+ * are loaded by name. That file is never loaded: it only makes the Shade plugin keep those classes when it minimizes a
+ * jar.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Parts {
     /**
-     * The providers of Reknit's services in the runtime's own class loader, since each search visits every jar. Other
-     * class loaders are searched each time: a cache would keep them from being unloaded.
+     * Caches the providers of Reknit's services in the runtime's own class loader, since each search visits every jar.
+     * Other class loaders are searched each time, because a cache would keep them from being unloaded.
      */
     private static final Map<Class<?>, List<Provider<?>>> OWN_PROVIDERS = new ConcurrentHashMap<>();
 
@@ -37,8 +38,9 @@ public final class Parts {
     /**
      * Instantiates the implementations of a service. A broken provider is skipped, and reported on stderr.
      *
-     * @param own the names of the runtime's own, relative to this package, which may have been relocated
-     * @throws IllegalStateException if one of those is missing
+     * @param own the class names of the runtime's own implementations, relative to this package, which may have been
+     *     relocated
+     * @throws IllegalStateException if one of the runtime's own implementations is missing
      */
     public static <S> List<S> of(Class<S> kind, String... own) {
         return of(kind, null, own);

@@ -5,9 +5,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value that an environment keeps for each class. The value refers to both, so it must be held by whichever has the
- * shorter life, or it would keep that one alive. The system environment outlives classes, and stores its values in the
- * {@link ClassValue}. Any other, such as that of a test, stores them in a map. Thread-safe.
+ * A value that an environment keeps for each class. The value refers to both the environment and the class, so it must
+ * be held by whichever has the shorter life, or it would keep the shorter-lived one alive. The system environment
+ * outlives classes, and stores its values in the {@link ClassValue}. Any other environment, such as a test's, stores
+ * them in a map. Thread-safe.
  */
 abstract class PerClass<V> extends ClassValue<V> {
     private final @Nullable Map<Class<?>, V> own;

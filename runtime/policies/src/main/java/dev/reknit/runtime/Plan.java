@@ -59,12 +59,15 @@ final class Plan {
         return classification;
     }
 
-    /** Returns whether a policy drops the outcome when it asks for another attempt. A failover keeps it. */
+    /**
+     * Returns whether a policy is a retry, which drops the outcome when it asks for another attempt. A failover, in
+     * contrast, keeps the outcome.
+     */
     boolean isRetry(int policy) {
         return policies.get(policy).name().equals("Retry");
     }
 
-    /** Whether the method runs unguarded. */
+    /** Returns whether the method runs unguarded. */
     boolean isEmpty() {
         return policies.isEmpty();
     }
@@ -114,7 +117,7 @@ final class Plan {
         return false;
     }
 
-    /** Returns whether one policy does. */
+    /** Returns whether the given policy reuses the arguments after a failed attempt. */
     boolean callsAgain(int policy) {
         String name = policies.get(policy).name();
         return name.equals("Retry") || name.equals("Redundant") || name.equals("Fallback");

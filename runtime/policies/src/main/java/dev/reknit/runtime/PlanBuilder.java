@@ -129,7 +129,10 @@ final class PlanBuilder {
         return method.mentions("Idempotent") && method.annotation(Idempotent.class) != null;
     }
 
-    /** Reports a policy that was woven and has no annotation. A tool must have changed the class or the runtime. */
+    /**
+     * Reports a policy that was woven but whose annotation is missing. A tool must have changed the class or the
+     * runtime.
+     */
     private void reportMissing(List<PolicyFactory<?>> factories) {
         List<String> found = new ArrayList<>();
         for (PolicyFactory<?> each : factories) {
@@ -184,7 +187,7 @@ final class PlanBuilder {
         }
     }
 
-    /** Continues after an invalid setting, so that one exception names all of them. */
+    /** Creates the policies. Continues after an invalid setting, so that one exception names all invalid settings. */
     private Map<String, Policy> createAll(List<PolicyFactory<?>> factories, Set<String> skipped) {
         Map<String, Policy> policies = new LinkedHashMap<>();
         List<SettingException> invalid = new ArrayList<>();

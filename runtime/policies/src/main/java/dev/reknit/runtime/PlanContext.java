@@ -28,8 +28,8 @@ public record PlanContext(Guarded method, Class<?> bean, Environment environment
     }
 
     /**
-     * Returns the state of a name, of the class or of the method, and stores an initial one if there is none. For state
-     * that is cheap to create, this spares the first call a lambda.
+     * Returns the named state, the state of the class or the state of the method, and stores the given initial state if
+     * there is none. For state that is cheap to create, this avoids linking a lambda during the first call.
      *
      * @param name empty for none
      * @hidden Internal; not part of the API.

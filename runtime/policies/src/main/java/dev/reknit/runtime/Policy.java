@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @apiNote SPI, for authors of extensions.
  */
 public interface Policy {
-    /** The simple name of its annotation, as messages show it. */
+    /** Returns the simple name of the policy's annotation, as shown in messages. */
     String name();
 
     /**
@@ -25,8 +25,9 @@ public interface Policy {
     /**
      * Creates the layer for one call.
      *
-     * @param ticket the result of its admission; {@link Admission#NOT_ENTERED} if the call has not reached it,
-     *     {@link Admission#LEFT} if it has left it, {@link Admission#QUIET} if it has no admission
+     * @param ticket the result of this policy's admission; {@link Admission#NOT_ENTERED} if the call has not reached
+     *     the admission, {@link Admission#LEFT} if the call has left it, {@link Admission#QUIET} if the policy has no
+     *     admission
      */
     Layer around(Run run, long ticket);
 
@@ -40,6 +41,6 @@ public interface Policy {
         return List.of();
     }
 
-    /** Called when the policy's plan takes effect. Shared state must not be changed before. */
+    /** Called when the policy's plan takes effect. Shared state must not be changed before this call. */
     default void activate() {}
 }

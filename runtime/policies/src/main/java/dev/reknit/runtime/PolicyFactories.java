@@ -43,7 +43,10 @@ final class PolicyFactories {
     /** Whether a service file or a module declares a factory. */
     private static final boolean ANY_DECLARED = isAnyDeclared();
 
-    /** Not set by the class initializer, whose failure would give its reason to the first caller only. */
+    /**
+     * The factories of extensions. Not set by the class initializer, because only the first caller would see the cause
+     * of an initializer's failure.
+     */
     private static volatile @Nullable List<PolicyFactory<?>> extensions;
 
     private PolicyFactories() {}
@@ -54,7 +57,7 @@ final class PolicyFactories {
                     .iterator()
                     .hasNext();
         } catch (ServiceConfigurationError | LinkageError broken) {
-            return true; // The search in extensions() reports it.
+            return true; // The search in extensions() will report the failure.
         }
     }
 
@@ -94,7 +97,7 @@ final class PolicyFactories {
         }
     }
 
-    /** Returns the annotations that keys can name. */
+    /** Returns the annotations that configuration keys can name. */
     static Policies configurable() {
         List<Class<? extends Annotation>> all = annotations();
         all.addAll(Policies.QUALIFIERS);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <A> the annotation
  */
-@SuppressWarnings("overloads") // the result of the method reference tells them apart
+@SuppressWarnings("overloads") // The return type of the method reference selects the overload.
 public final class PolicySettings<A extends Annotation> {
     /** The name of a lambda in messages and events. */
     private static final String LAMBDA = "lambda";
@@ -153,7 +153,7 @@ public final class PolicySettings<A extends Annotation> {
         return SyntheticAnnotation.of(type, values);
     }
 
-    /** The lambda that stands for a name; null if there is none. */
+    /** Returns the lambda that replaces a method name in an attribute; null if there is none. */
     @Nullable
     Object lambda(String attribute, String name) {
         return lambdas.getOrDefault(attribute, Map.of()).get(name);

@@ -20,8 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A method of a pool's interface. Its calls take the path of guarded methods: the first attempt needs no {@link Run},
- * and the same drivers and {@link DeferredResult}s handle the rest. The pool is their only {@link Layer}. Immutable.
+ * A method of a pool's interface. Its calls take the same path as calls of guarded methods: the first attempt needs no
+ * {@link Run}, and the same drivers and {@link DeferredResult}s handle the rest. The pool is the only {@link Layer} of
+ * such a call. Immutable.
  *
  * @hidden Internal; not part of the API.
  */

@@ -39,7 +39,9 @@ public final class RateLimitStores {
         return environment.part(RateLimitStores.class, RateLimitStores::new);
     }
 
-    /** Uses a store until the result is closed. Of several, the latest applies. */
+    /**
+     * Installs a store until the returned binding is closed. If several stores are installed, the latest one is used.
+     */
     public synchronized Environment.Binding install(RateLimitStore store) {
         installed.add(0, store);
         down.set(false);
@@ -81,7 +83,9 @@ public final class RateLimitStores {
                 });
     }
 
-    /** A store that throws is down, unless it refuses the call. */
+    /**
+     * Asks a store for permits. A store that throws is treated as down, unless the exception is a refusal of the call.
+     */
     private static CompletionStage<RateLimitStore.Reservation> ask(
             RateLimitStore store, RateLimitStore.PermitRequest request, int weight) {
         try {

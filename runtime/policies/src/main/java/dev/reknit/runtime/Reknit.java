@@ -75,9 +75,9 @@ public final class Reknit {
      * server, or before closing a connection pool that a store uses. It is not needed when the JVM exits, or with the
      * Spring Boot starter.
      *
-     * <p>Existing durable objects reject journaled calls afterwards; constructing one again reopens its store, unless
-     * that was bound by the application, which has to bind it again. Policies keep working. A store that fails to close
-     * is logged, and the others are still closed. The method is idempotent.
+     * <p>Existing durable objects reject journaled calls afterwards. Constructing a durable object again reopens its
+     * store; a store that the application bound must be bound again by the application. Policies keep working. If a
+     * store fails to close, the failure is logged and the other stores are still closed. The method is idempotent.
      */
     public static void shutdown() {
         shutdown(Environment.current());

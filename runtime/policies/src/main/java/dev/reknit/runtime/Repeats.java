@@ -21,8 +21,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether one call may be executed again, by a retry, a hedge, an alternate or another member of a pool. It may
- * if it was not executed, or is idempotent; and if no non-idempotent call within it may have been executed. Thread-safe.
+ * Decides whether one call may be executed again, by a retry, a hedge, an alternate or another member of a pool. Two
+ * conditions must hold: the call was not executed or is idempotent, and no non-idempotent call within it may have been
+ * executed. Thread-safe.
  */
 final class Repeats {
     private static final String DECLARE = "declare @Idempotent if executing the call twice is safe";
@@ -38,14 +39,21 @@ final class Repeats {
     /** The pool member of the latest attempt; null for a method. */
     private volatile @Nullable Object member;
 
-    /** Whether the enclosing calls were marked after a look at this call, which its result may correct. */
+    /**
+     * Whether the enclosing calls were marked based on an examination of this call. The call's result may correct that
+     * mark.
+     */
     private volatile boolean examined;
 
     private volatile boolean refused;
 
     private record Objection(String reason, String fix) {}
 
-    /** @param entered whether the call comes from the fast path */
+    /**
+     * Creates the instance for a run.
+     *
+     * @param entered whether the call comes from the fast path
+     */
     Repeats(Run run, Way way, boolean entered) {
         this.run = run;
         this.classification = way.plan().classification();
@@ -65,7 +73,10 @@ final class Repeats {
         marks.forgetAttempt();
     }
 
-    /** Begins an attempt of a method on this thread. A pool begins its own, because only it knows the member. */
+    /**
+     * Begins an attempt of a method on this thread. A pool begins its attempts itself, because only the pool knows the
+     * member.
+     */
     AttemptMark.Binding beginAttempt() {
         return run.method().isPooled() ? AttemptMark.Binding.NONE : beginAttempt(null);
     }
@@ -172,7 +183,10 @@ final class Repeats {
                         "move that call out of the method, or " + DECLARE);
     }
 
-    /** Spares a process without non-idempotent calls the reading of class files, unless its first may be about to start. */
+    /**
+     * Returns whether a non-idempotent call may be running or pending elsewhere. This check saves a process without
+     * non-idempotent calls from reading class files, unless its first such call may be about to start.
+     */
     private static boolean mayHaveWorkElsewhere(GuardedMethod method, @Nullable Object outcome) {
         if (AttemptMark.isUsed()
                 || method.returnsLater()

@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The innermost policy of a method whose results are classified. It lets an answer leave without a {@link Run}, and
- * sends any other result to the layers before a policy has counted it as a success.
+ * The innermost policy of a method whose results are classified. A result that is classified as an answer leaves
+ * without a {@link Run}. Any other result is sent to the layers before a policy has counted it as a success.
  */
 record ResultCheck(Classification classification, boolean asynchronous) implements Policy, Admission {
     @Override

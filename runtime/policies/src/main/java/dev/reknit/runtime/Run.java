@@ -66,7 +66,7 @@ public final class Run {
     /** The latest attempt; null unless attempts are published. */
     private @Nullable Followed followed;
 
-    /** Whether that attempt is still running. */
+    /** Whether the latest attempt is still running. */
     private boolean attempting;
 
     /** Null unless calls are traced. */
@@ -146,7 +146,7 @@ public final class Run {
         return memory;
     }
 
-    /** The method that was called. */
+    /** Returns the method that was called. */
     public Guarded method() {
         return method;
     }
@@ -156,12 +156,12 @@ public final class Run {
         return self;
     }
 
-    /** The arguments; not to be changed. */
+    /** Returns the arguments. The array must not be modified. */
     public @Nullable Object[] arguments() {
         return arguments;
     }
 
-    /** The argument whose parameter is marked as the key; null if none is. */
+    /** Returns the argument whose parameter is marked as the key; null if there is none. */
     public @Nullable Object key() {
         int parameter = method.keyParameter();
         return parameter < 0 ? null : arguments[parameter];
@@ -279,7 +279,7 @@ public final class Run {
     }
 
     /**
-     * Sets where the work of the attempt is registered; null for nowhere.
+     * Sets the tracker with which the work of the attempt is registered; null for none.
      *
      * @hidden Internal; not part of the API.
      */
@@ -296,7 +296,10 @@ public final class Run {
         return verdict;
     }
 
-    /** Returns whether the idempotency of this call permits another attempt under a condition; logs if not. */
+    /**
+     * Returns whether the idempotency of this call permits another attempt under a condition, and logs the reason if it
+     * does not.
+     */
     public boolean permits(Repeat condition) {
         return repeats.permits(condition, null, failure != null ? failure : value);
     }
@@ -402,7 +405,7 @@ public final class Run {
         environment.publish(event, null, this);
     }
 
-    /** The listener that made the call; null if none did. */
+    /** Returns the listener that made the call; null if no listener did. */
     @Nullable
     ListenerFrame causedBy() {
         return causedBy;
@@ -590,9 +593,9 @@ public final class Run {
     }
 
     /**
-     * Cancelling a plain future that nothing listens to does not stop its work, but hides its value and its end. If
-     * the value needs to be closed or a permit released, the policies therefore get a copy to cancel. Feign's
-     * future drops the response in the same way.
+     * Returns a copy of a plain future for the policies to cancel, if its value must be closed or a permit must be
+     * released. Cancelling a plain future that nothing listens to does not stop its work, but hides its value and its
+     * completion. Feign's future drops the response in the same way.
      */
     private @Nullable Object keepingLateValue(@Nullable Object result) {
         UnfinishedWork work = unfinishedWork;
@@ -621,7 +624,7 @@ public final class Run {
         return DependentStage.origin(callersStage);
     }
 
-    /** Returns whether the last attempt returned the stage of a call, or one that depends on it. */
+    /** Returns whether the last attempt returned the stage of the given call, or a stage that depends on it. */
     boolean follows(@Nullable Object call) {
         return call != null && call == attemptOrigin;
     }

@@ -6,8 +6,9 @@ import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.TransientErrors;
 
 /**
- * The failures to set up the policies of one method. Nothing shows whether a cause will pass, so set-up is always
- * retried: at once a few times, then once a second, so that a lasting failure does not slow every call. Thread-safe.
+ * The failures to set up the policies of one method. There is no way to tell whether a cause is transient, so the setup
+ * is always retried: immediately for the first few times, then once a second, so that a permanent failure does not slow
+ * down every call. Thread-safe.
  */
 final class SetupFailures {
     private static final int IMMEDIATE_RETRIES = 8;
@@ -22,7 +23,10 @@ final class SetupFailures {
         this.environment = environment;
     }
 
-    /** Records a failure, and reports it unless it repeats. Throws it if the call must not run unguarded. */
+    /**
+     * Records a failure, and reports it unless it repeats an earlier failure. Throws the failure if the call must not
+     * run unguarded.
+     */
     void add(Site site, Throwable failure) {
         TransientErrors.throwIfCauseOf(failure);
         IncompleteRuntimeException.throwIfCauseOf(failure);

@@ -8,10 +8,10 @@ import dev.reknit.runtime.internal.UnguardedFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The equivalent of a woven wrapper (see {@link Gate}) for calls that have none: those of a {@link Guard} and of a
- * {@link MethodGuard}.
+ * The equivalent of a woven wrapper (see {@link Gate}) for the calls of a {@link Guard} or a {@link MethodGuard}, which
+ * have no such wrapper.
  *
- * <p>Each of the eight slots has its own variable and call site. An array of tickets would be allocated, and a loop
+ * <p>Each of the eight slots has its own variable and call site. A loop would need to allocate an array of tickets, and
  * would have one JIT profile for all policies.
  */
 final class SharedPath {

@@ -42,7 +42,9 @@ final class StageDriver {
     CompletableFuture<Object> failed(Throwable failure) {
         go(layers.firstFailed(failure));
         if (Interrupts.isReportedBy(failure)) {
-            Thread.currentThread().interrupt(); // The caller gets a stage, and so cannot catch the exception.
+            Thread.currentThread()
+                    .interrupt(); // Restores the interrupt status, since the caller gets a stage and cannot catch the
+                                  // exception.
         }
         return result;
     }

@@ -8,14 +8,16 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations on stages that also work for those of other libraries.
+ * Operations on stages that also work for the stages of other libraries.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Stages {
     private Stages() {}
 
-    /** Cancels a stage, which may be null. One that cannot be cancelled keeps running, and its outcome is ignored. */
+    /**
+     * Cancels a stage, which may be null. A stage that cannot be cancelled keeps running, and its outcome is ignored.
+     */
     public static void cancel(@Nullable CompletionStage<?> stage, boolean mayInterruptIfRunning) {
         if (stage == null) {
             return;
@@ -23,7 +25,7 @@ public final class Stages {
         try {
             stage.toCompletableFuture().cancel(mayInterruptIfRunning);
         } catch (UnsupportedOperationException notAFuture) {
-            // The contract of CompletionStage allows this.
+            // The contract of CompletionStage allows toCompletableFuture to be unsupported.
         }
     }
 

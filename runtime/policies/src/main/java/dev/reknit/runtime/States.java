@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @apiNote SPI, for authors of extensions.
  */
 public final class States {
-    /** Each multiple of this many guards in one class is reported as a likely leak. */
+    /** A likely leak is reported each time the number of guards in one class reaches a multiple of this value. */
     private static final int MANY = 1_000;
 
     /** The states of fields and stores, which last as long as their objects. */
@@ -77,7 +77,7 @@ public final class States {
 
     /** The name of a state within its class, or among named ones. */
     private record Key(String name, Class<?> type) {
-        // Written out, because linking the generated methods slows down the first call.
+        // Implemented by hand, because linking the generated record methods slows down the first call.
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Key that && type == that.type && name.equals(that.name);
@@ -96,7 +96,7 @@ public final class States {
      * @param name the method, such as {@code fetch(String)}, or the name
      */
     public record Entry<S>(Optional<Class<?>> bean, String name, S state) {
-        /** As messages show it: {@code Mirror.fetch(String)}, or the name. */
+        /** Returns the name for messages: {@code Mirror.fetch(String)}, or the name of a named state. */
         @Override
         public String toString() {
             return bean.map(type -> type.getName().substring(type.getName().lastIndexOf('.') + 1) + "." + name)
@@ -121,7 +121,10 @@ public final class States {
         return of(lasting, field.owner(), field.member(), type, make);
     }
 
-    /** Returns the status of a method. It has its own map, because other states request it while they are created. */
+    /**
+     * Returns the status of a method. Statuses have their own map, because other states request the status while they
+     * are being created.
+     */
     MethodStatus method(Class<?> bean, Guarded method, Environment environment) {
         Map<String, MethodStatus> known = methods.get(bean);
         if (known.isEmpty()) {
@@ -210,7 +213,7 @@ public final class States {
         methods.get(method.owner()).remove(method.member());
     }
 
-    /** All states of a type and its subtypes, those of classes first. */
+    /** Returns all states of a type and its subtypes. The states of classes precede the named states. */
     public <S> List<Entry<S>> all(Class<S> type) {
         List<Entry<S>> found = new ArrayList<>();
         for (WeakReference<Class<?>> each : classes) {
@@ -238,7 +241,7 @@ public final class States {
         return found;
     }
 
-    /** Returns the management beans of all states, those of classes first. */
+    /** Returns the management beans of all states. The states of classes precede the named states. */
     public List<Entry<Managed>> managed() {
         List<Entry<Managed>> found = new ArrayList<>();
         for (WeakReference<Class<?>> each : classes) {

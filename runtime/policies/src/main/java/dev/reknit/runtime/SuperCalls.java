@@ -73,7 +73,10 @@ final class SuperCalls {
         return CallSites.hasGate(owner, override.getName());
     }
 
-    /** Bridges count: they stand for an override with other types, and javac copies the annotations. */
+    /**
+     * Returns whether a method overrides the guarded method. Bridge methods count, since they represent an override
+     * with other types, and javac copies the annotations to them.
+     */
     private boolean overrides(Method candidate) {
         return candidate.getName().equals(method.getName())
                 && (candidate.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC)) == 0

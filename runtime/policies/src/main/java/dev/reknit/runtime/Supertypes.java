@@ -27,7 +27,7 @@ final class Supertypes {
         bind(heir);
     }
 
-    /** All interfaces of a class and its superclasses, nearest first. */
+    /** Returns all interfaces of a class and its superclasses, nearest first. */
     static Set<Class<?>> interfaces(Class<?> type) {
         Set<Class<?>> found = new LinkedHashSet<>();
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
@@ -43,7 +43,8 @@ final class Supertypes {
     }
 
     /**
-     * Returns the method of a supertype that a method implements: an abstract one of a class, or any of an interface.
+     * Returns the method of a supertype that a method implements: an abstract method of a class, or any method of an
+     * interface.
      */
     static Optional<Method> implemented(Method method, Class<?> above) {
         for (Method each : above.getDeclaredMethods()) {
@@ -75,7 +76,7 @@ final class Supertypes {
         return erased;
     }
 
-    /** Returns the result type in the same way. */
+    /** Returns the result type of a method as a member of a subclass, with that class's type arguments. */
     static Class<?> result(Method method, Class<?> heir) {
         return new Supertypes(heir).erased(method.getGenericReturnType(), method.getReturnType());
     }
@@ -108,7 +109,10 @@ final class Supertypes {
         return erased == null ? otherwise : erased;
     }
 
-    /** Returns the erasure of a type. The steps limit how many variables are followed, since they may form a cycle. */
+    /**
+     * Returns the erasure of a type. {@code steps} limits how many type variables are followed, since they may form a
+     * cycle.
+     */
     private @Nullable Class<?> erased(Type type, int steps) {
         if (type instanceof Class<?> plain) {
             return plain;

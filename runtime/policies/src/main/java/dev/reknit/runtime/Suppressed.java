@@ -12,8 +12,8 @@ public final class Suppressed {
     private Suppressed() {}
 
     /**
-     * Adds an earlier failure to another, unless they are the same, one is the other's cause, it was added before, or
-     * the {@link #LIMIT} is reached.
+     * Adds an earlier failure to another failure as a suppressed exception. Does nothing if both are the same object,
+     * one is the other's cause, the earlier failure was already added, or the {@link #LIMIT} is reached.
      */
     public static void add(Throwable to, Throwable earlier) {
         if (to == earlier || to.getCause() == earlier || earlier.getCause() == to) {

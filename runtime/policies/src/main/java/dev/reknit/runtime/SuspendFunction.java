@@ -20,7 +20,7 @@ public final class SuspendFunction implements DeferredResult<Object> {
     private final Coroutines coroutines;
     private final Class<?> valueType;
 
-    /** Null until this is bound to a call. */
+    /** The caller's continuation; null until this adapter is bound to a call. */
     private final @Nullable Object caller;
 
     private SuspendFunction(Coroutines coroutines, Class<?> valueType, @Nullable Object caller) {
@@ -29,7 +29,7 @@ public final class SuspendFunction implements DeferredResult<Object> {
         this.caller = caller;
     }
 
-    /** Returns null if the extension is missing. */
+    /** Returns the adapter for a suspend function; null if the Kotlin extension is missing. */
     static @Nullable DeferredResult<?> of(Method method) {
         List<Coroutines> found =
                 Parts.of(Coroutines.class, method.getDeclaringClass().getClassLoader());
@@ -68,7 +68,7 @@ public final class SuspendFunction implements DeferredResult<Object> {
         return coroutines.enclosing(continuation(arguments));
     }
 
-    /** Binds this to the continuation of a call. */
+    /** Returns a copy of this adapter that is bound to the continuation of a call. */
     DeferredResult<Object> calledWith(@Nullable Object[] arguments) {
         return new SuspendFunction(coroutines, valueType, continuation(arguments));
     }

@@ -9,9 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One invocation of a suspend function: an attempt, an alternate or a fallback. Its code runs in slices on any thread,
- * so it holds the state that blocking attempts keep in thread-locals, and {@linkplain #enter restores it} for each
- * slice. One thread sets it up; it does not change once it has started.
+ * One invocation of a suspend function: an attempt, an alternate or a fallback. The function's code runs in slices on
+ * any thread, so this object holds the state that blocking attempts keep in thread-locals, and {@linkplain #enter
+ * restores that state} for each slice. One thread sets up this object, which does not change once the invocation has
+ * started.
  *
  * @hidden Internal; not part of the API.
  */
@@ -28,15 +29,18 @@ public final class SuspendedCall {
     private final Deadline deadline = Deadline.current();
     private final AttemptMark mark = AttemptMark.current();
 
-    /** Outermost first, beginning with those of the enclosing attempts. */
+    /** The resources, outermost first, beginning with the resources of the enclosing attempts. */
     private final List<Resource> resources;
 
     /** Something that a policy holds for an attempt, such as a lock. */
     public interface Resource {
-        /** Binds it to the current thread for one slice. */
+        /** Binds this resource to the current thread for one slice. */
         Environment.Binding enter();
 
-        /** Marks it as used until the result is closed, from any thread. It runs {@code cancel} if it is lost. */
+        /**
+         * Marks this resource as in use until the returned binding is closed, from any thread. Runs {@code cancel} if
+         * the resource is lost.
+         */
         Environment.Binding use(Runnable cancel);
     }
 
@@ -63,7 +67,10 @@ public final class SuspendedCall {
                 : CURRENT.get();
     }
 
-    /** Returns whether this is an attempt of a call, or runs within one. Each call has its own argument array. */
+    /**
+     * Returns whether this invocation is an attempt of the given call, or runs within such an attempt. Calls are
+     * identified by their argument arrays, since each call has its own.
+     */
     boolean isWithin(Run run) {
         for (SuspendedCall each = this; each != null; each = each.enclosing) {
             if (each.arguments == run.arguments()) {
@@ -83,7 +90,7 @@ public final class SuspendedCall {
         return valueType;
     }
 
-    /** Adds a resource. Policies do so from the innermost outward. */
+    /** Adds a resource. Policies add their resources from the innermost policy outward. */
     public void hold(Resource resource) {
         resources.add(inherited(), resource);
     }

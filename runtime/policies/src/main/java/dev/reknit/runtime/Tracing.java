@@ -39,9 +39,9 @@ public interface Tracing {
         void set(String key, long value);
 
         /**
-         * Ends it.
+         * Ends this span.
          *
-         * @param failure null if it has succeeded
+         * @param failure null if the call or attempt succeeded
          */
         void end(Instant end, @Nullable Throwable failure);
     }

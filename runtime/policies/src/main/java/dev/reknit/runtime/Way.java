@@ -75,13 +75,13 @@ public final class Way {
     /** The variant that counts every call. Created on first use; a race only creates it twice. */
     private volatile @Nullable Way counted;
 
-    /** The variant that publishes every attempt; created in the same way. */
+    /** The variant that publishes every attempt. Created on first use; a race only creates it twice. */
     private volatile @Nullable Way ofFollowed;
 
     /** Null unless first attempts need a mark. */
     private final @Nullable FirstAttempts firstAttempts;
 
-    /** The variant that marks first attempts; created in the same way. */
+    /** The variant that marks first attempts. Created on first use; a race only creates it twice. */
     private volatile @Nullable Way marked;
 
     private Way(Class<?> type) {
@@ -240,7 +240,7 @@ public final class Way {
                         && (followed || counts() == environment.metrics().countsSuccesses()));
     }
 
-    /** Whether calls that succeed at once are counted. */
+    /** Returns whether calls that succeed at once are counted. */
     boolean counts() {
         return successes != null;
     }
@@ -319,7 +319,7 @@ public final class Way {
         return detours || tickets == null || slot >= tickets.length ? Admission.NOT_ENTERED : ownTicket(tickets[slot]);
     }
 
-    /** Returns the ticket that the policy itself gave, which {@link CountedAdmission} may have replaced. */
+    /** Returns the ticket that the policy itself issued, which {@link CountedAdmission} may have replaced. */
     private static long ownTicket(long ticket) {
         return ticket == CountedAdmission.COUNTED ? Admission.QUIET : ticket;
     }

@@ -66,12 +66,12 @@ final class WayCache {
         return new WayCache(target, Optional.empty(), environment, slots);
     }
 
-    /** Returns whether a way only stands in for one that could not be set up, and so must not be cached. */
+    /** Returns whether a way is only a placeholder for a way whose setup failed, and so must not be cached. */
     static boolean isFailed(Way way) {
         return way.plan() == FAILED;
     }
 
-    /** Returns the way for a receiver class, which is null for a static method. */
+    /** Returns the way for a receiver class. The receiver class is null for a static method. */
     Way of(@Nullable Class<?> type) {
         Way known = type == null ? ofStatic : byClass.get(type);
         if (known != null && !(isFailed(known) && failures().isRetryDue())) {
@@ -191,7 +191,10 @@ final class WayCache {
         return method.isPresent() && concerned.test(method.get().configuredAs(type));
     }
 
-    /** Returns the key in {@link #prepared}; this class stands for a static method. */
+    /**
+     * Returns the key in {@link #prepared} for a receiver class. For a static method, the key is this cache's own
+     * class.
+     */
     private static Class<?> key(@Nullable Class<?> type) {
         return type == null ? WayCache.class : type;
     }

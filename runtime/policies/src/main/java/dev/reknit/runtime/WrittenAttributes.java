@@ -18,9 +18,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from a class file which attributes of an annotation are written, since reflection merges them with the
- * defaults. It serves code for which no weaver has recorded them in {@link Guards}: client interfaces, aspects, fields
- * and classes woven by earlier versions. The layout is that of the JVM specification, sections 4.1 and 4.7.16.
+ * Reads from a class file which attributes of an annotation are set explicitly, since reflection merges them with the
+ * defaults. It is used for code for which no weaver has recorded these attributes in {@link Guards}: client interfaces,
+ * aspects, fields and classes woven by earlier versions. The class file layout is defined in the JVM specification,
+ * sections 4.1 and 4.7.16.
  */
 final class WrittenAttributes {
     private static final ClassValue<Map<String, Set<String>>> BY_CLASS = new ClassValue<>() {

@@ -48,7 +48,7 @@ public final class Budget {
         this.origin = nowNanos;
     }
 
-    /** The budget of a name in an environment. */
+    /** Returns the budget with the given name in an environment. */
     public static Budget named(PlanContext context, String name) {
         Environment environment = context.environment();
         return context.named(
@@ -60,7 +60,7 @@ public final class Budget {
                         environment.clock().nanoTime()));
     }
 
-    /** The name that methods share it by. */
+    /** Returns the name under which methods share this budget. */
     public String name() {
         return name;
     }
@@ -138,12 +138,12 @@ public final class Budget {
         return (int) (nanos / PART_NANOS % PARTS);
     }
 
-    /** How many calls have been counted. */
+    /** Returns the number of calls counted so far. */
     public long calls() {
         return calls.sum();
     }
 
-    /** How many extra attempts were asked for and not granted. */
+    /** Returns the number of extra attempts that were requested and refused. */
     public long refused() {
         return meters.refused();
     }

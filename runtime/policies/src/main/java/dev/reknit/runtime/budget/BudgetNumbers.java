@@ -11,7 +11,7 @@ import java.util.List;
  * @param floor extra attempts per second that are allowed regardless of the number of calls, 0 or more
  */
 public record BudgetNumbers(double ratio, double floor) {
-    /** Every number that is out of range; empty if all are allowed. */
+    /** Returns a violation for each number that is out of range; empty if all are allowed. */
     public List<Violation> violations() {
         List<Violation> found = new ArrayList<>();
         if (!(ratio >= 0 && ratio <= 1)) {

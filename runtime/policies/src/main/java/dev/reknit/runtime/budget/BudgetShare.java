@@ -28,7 +28,7 @@ public final class BudgetShare {
         return new BudgetShare(name.isEmpty() ? null : Budget.named(context, name), holder, granted);
     }
 
-    /** Whether a budget is named. */
+    /** Returns whether the policy names a budget. */
     public boolean isLimited() {
         return budget != null;
     }
@@ -47,7 +47,7 @@ public final class BudgetShare {
         }
     }
 
-    /** Asks for an extra attempt; false if it must not be made. */
+    /** Requests an extra attempt. Returns false if the attempt must not be made. */
     public boolean withdraw(Environment environment) {
         return budget == null || budget.withdraw(environment);
     }

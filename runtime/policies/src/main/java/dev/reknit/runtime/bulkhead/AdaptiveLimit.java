@@ -11,7 +11,7 @@ final class AdaptiveLimit {
     private final Permits permits;
     private final Clock clock;
 
-    /** A thread that cannot get it at once skips its sample; a mean does not need all of them. */
+    /** A thread that cannot acquire this lock at once skips its sample, since a mean does not need every sample. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final GradientLimit gradient;
@@ -33,7 +33,10 @@ final class AdaptiveLimit {
         }
     }
 
-    /** Returns the current time for a ticket: in steps of 64 ns, and never a value with a special meaning. */
+    /**
+     * Returns the current time for a ticket. The time is rounded to a multiple of 64 ns, and never equals a value with
+     * a special meaning.
+     */
     long begun() {
         long time = clock.nanoTime() & -StripedPermits.MAX_CELLS;
         return time == 0 || time == UNTIMED || time == Long.MIN_VALUE ? time + 2 * UNTIMED : time;

@@ -2,7 +2,7 @@ package dev.reknit.runtime.bulkhead;
 
 import dev.reknit.runtime.Managed;
 
-/** A bulkhead as JMX sees it. */
+/** The JMX bean of a bulkhead. */
 final class BulkheadBean implements Managed, BulkheadMXBean {
     private volatile BulkheadState permits;
 
@@ -10,7 +10,7 @@ final class BulkheadBean implements Managed, BulkheadMXBean {
         this.permits = permits;
     }
 
-    /** Follows a change of scope. */
+    /** Switches this bean to another bulkhead state, after the scope has changed. */
     void show(BulkheadState current) {
         permits = current;
     }

@@ -29,7 +29,7 @@ final class BulkheadLayer implements Layer {
     /** When the attempt got its permit. */
     private long sinceNanos;
 
-    /** When it began to wait for one. */
+    /** When the attempt began to wait for a permit. */
     private long waitsSinceNanos;
 
     /** The work of the attempt that has the permit. */
@@ -69,7 +69,7 @@ final class BulkheadLayer implements Layer {
         return PASS;
     }
 
-    /** Releases the permit of the attempt as soon as its work has ended; returns false if it has none. */
+    /** Releases the permit of the attempt as soon as its work has ended; returns false if the attempt has no permit. */
     boolean release() {
         long held = handOver();
         if (held != NOTHING) {
@@ -94,7 +94,7 @@ final class BulkheadLayer implements Layer {
         policy.meters().accepted(waitedNanos, run.timedFor());
     }
 
-    /** Returns the action that releases a permit as soon as the work under it has ended. */
+    /** Returns the action that releases a permit as soon as the work that holds the permit has ended. */
     private Runnable releasing(long held, boolean failed) {
         UnfinishedWork unfinished = work;
         // A record, because a lambda would keep the run, and through it the stage, from being collected.
@@ -144,12 +144,15 @@ final class BulkheadLayer implements Layer {
         return held;
     }
 
-    /** Returns the ticket of a queued attempt. If it is still waiting, removes it and returns {@link #NOTHING}. */
+    /**
+     * Returns the ticket of a queued attempt. If the attempt is still waiting, removes it from the queue and returns
+     * {@link #NOTHING}.
+     */
     private long granted(QueuedCall call) {
         if (call.leave()) {
             return NOTHING;
         }
-        // Counted late, but before the call ends.
+        // The acceptance is counted later than the grant, but before the call ends.
         accepted(call.grantedNanos() - waitsSinceNanos);
         sinceNanos = call.grantedNanos();
         return call.ticket();

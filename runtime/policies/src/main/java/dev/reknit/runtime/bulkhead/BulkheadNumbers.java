@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The numeric attributes of a {@link Bulkhead}, and their allowed ranges. The runtime fills it from the annotation and
- * the weaver from the class file, so both apply the same rules.
+ * The numeric attributes of a {@link Bulkhead}, and their allowed ranges. The runtime fills this record from the
+ * annotation, and the weaver fills it from the class file, so both apply the same rules.
  */
 public record BulkheadNumbers(int value, int waitingTaskQueue, long maxWait) {
     private static final int MAX_PERMITS = 1_000_000;
@@ -16,7 +16,7 @@ public record BulkheadNumbers(int value, int waitingTaskQueue, long maxWait) {
         return new BulkheadNumbers(bulkhead.value(), bulkhead.waitingTaskQueue(), bulkhead.maxWait());
     }
 
-    /** Every number that is out of range; empty if all are allowed. */
+    /** Returns a violation for each number that is out of range; empty if all are allowed. */
     public List<Violation> violations() {
         List<Violation> found = new ArrayList<>();
         if (value < 1 || value > MAX_PERMITS) {

@@ -98,7 +98,10 @@ final class BulkheadPolicy implements Policy {
         return permits.ticket(park(permits));
     }
 
-    /** Returns whether calls wait in the queue. That includes an executor's blocking calls for a future. */
+    /**
+     * Returns whether calls wait in the queue. This includes calls of a method that returns a future, but is guarded as
+     * blocking code on an executor.
+     */
     boolean queues() {
         return method instanceof GuardedMethod woven ? woven.returnsLater() : method.asynchronous();
     }

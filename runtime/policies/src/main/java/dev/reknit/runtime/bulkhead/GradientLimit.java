@@ -1,31 +1,37 @@
 package dev.reknit.runtime.bulkhead;
 
 /**
- * Finds how many attempts can run at a time before they begin to wait for each other. A system without queues takes the same
- * time for each attempt, however many run; beyond its capacity further ones only wait inside it, and all take
- * longer. So the ratio of the two times, the gradient, tells how far the limit is above the capacity.
+ * Finds how many attempts can run at a time before they begin to wait for each other. Below its capacity, a system takes
+ * the same time for each attempt, however many run. Beyond its capacity, further attempts only wait inside the system,
+ * and all attempts take longer. The ratio of these two times, the gradient, therefore shows how far the limit is above
+ * the capacity.
  *
- * <p>Time is cut into windows of at least {@value #WINDOW_NANOS} ns and {@value #WINDOW_ATTEMPTS} attempts. At first the
- * limit is the upper bound, and windows are only compared with the earlier ones. Limiting starts when
- * {@value #CONSECUTIVE} in a row are slower than chance explains, so a system whose latency is steady, however noisy, never
- * has a call rejected. From then on, after each window
+ * <p>Time is divided into windows of at least {@value #WINDOW_NANOS} ns and {@value #WINDOW_ATTEMPTS} attempts. At first
+ * the limit is the upper bound, and each window is only compared with the earlier windows. Limiting starts when
+ * {@value #CONSECUTIVE} consecutive windows are slower than chance explains, so no call is rejected in a system whose
+ * latency is steady, however noisy. From then on, the limit is updated after each window:
  * <pre>
- *     gradient = between 0.5 and 1 of  (TOLERANCE × time without load) / mean time in the window
+ *     gradient = (TOLERANCE × time without load) / mean time in the window, clamped to [0.5, 1]
  *     limit    = gradient × limit + √limit
  * </pre>
- * where √limit is the room to grow, and the queue that is accepted: with a capacity of C the limit settles between C and about
- * TOLERANCE × C + √C + 1. Limiting ends when latency is normal and less than half of the limit is used.
- * The time without load is the mean of a window with at most {@value #PROBE_LIMIT} attempts at a time, measured when
- * limiting starts and every {@value #PROBE_INTERVAL_NANOS} ns while latency is raised, so that a system that has become slower for good is not
- * taken for one under load. A capacity of fewer is found as that many.
+ * The term √limit gives the limit room to grow, and is the accepted queue length: with a capacity of C, the limit
+ * settles between C and about TOLERANCE × C + √C + 1. Limiting ends when latency is normal and less than half of the
+ * limit is used.
  *
- * <p>Why so: the ratio as a measure of queueing is TCP Vegas's [1]. The formula is that of Netflix concurrency-limits
- * (GradientLimit and Gradient2Limit [2]) with the root as queue size and without smoothing, which a window's mean makes needless. Gradient2's
- * baseline, a long moving average, drifts up under steady overload until the limit sits at its bound; a baseline that is measured
- * anew with few attempts, as Envoy's adaptive concurrency filter [3] and BBR's ProbeRTT [4] do, does not.
+ * <p>The time without load is the mean latency of a window with at most {@value #PROBE_LIMIT} concurrent attempts. It is
+ * measured when limiting starts, and every {@value #PROBE_INTERVAL_NANOS} ns while latency is raised, so that a system
+ * that has become permanently slower is not mistaken for a system under load. A capacity below {@value #PROBE_LIMIT} is
+ * estimated as {@value #PROBE_LIMIT}.
  *
- * <p>While limiting, only attempts that began in the window count, so that a change of the limit is judged by what it led to. O(1) per
- * attempt, no allocation. Not safe for use by several threads: a pure function of its calls.
+ * <p>The ratio as a measure of queueing comes from TCP Vegas [1]. The formula comes from Netflix concurrency-limits
+ * (GradientLimit and Gradient2Limit [2]), with the square root as the queue size. It omits smoothing, which the mean
+ * over a window makes unnecessary. Gradient2's baseline, a long moving average, drifts up under steady overload until
+ * the limit reaches its bound. This class avoids that drift by measuring the baseline again with few attempts, as
+ * Envoy's adaptive concurrency filter [3] and BBR's ProbeRTT [4] do.
+ *
+ * <p>While limiting, only attempts that began in the window count, so that a change of the limit is judged by its own
+ * effects. Each attempt takes O(1) time and allocates nothing. The state depends only on the calls made to this object.
+ * Not thread-safe.
  *
  * <ol>
  *   <li>L. Brakmo, S. O'Malley, L. Peterson: TCP Vegas: New Techniques for Congestion Detection and Avoidance. SIGCOMM 1994,
@@ -45,7 +51,10 @@ final class GradientLimit {
     /** How much longer an attempt may take before that counts as waiting. */
     static final double TOLERANCE = 1.1;
 
-    /** The standard errors that are attributed to noise: before calls are first rejected, and otherwise. */
+    /**
+     * The number of standard errors that are attributed to noise: {@code CERTAIN} before calls are first rejected, and
+     * {@code LIKELY} otherwise.
+     */
     private static final int CERTAIN = 4;
 
     private static final int LIKELY = 2;
@@ -64,7 +73,9 @@ final class GradientLimit {
     /** The latency without overload; empty until an attempt has succeeded. */
     private final LatencySample baseline = new LatencySample();
 
-    /** When the first attempt succeeded. Those that began earlier are the first baseline, however late they end. */
+    /**
+     * When the first attempt succeeded. The attempts that began earlier form the first baseline, however late they end.
+     */
     private long firstNanos;
 
     private long probedNanos;
@@ -90,7 +101,7 @@ final class GradientLimit {
     private long lastEndNanos;
 
     /**
-     * Begins at the upper bound.
+     * Creates a limit that starts at the upper bound.
      *
      * @param most the upper bound of the limit, 1 or more
      */
@@ -102,7 +113,7 @@ final class GradientLimit {
         probedNanos = now - PROBE_INTERVAL_NANOS;
     }
 
-    /** How many attempts may run at a time; 1 or more. */
+    /** Returns how many attempts may run at a time; 1 or more. */
     int limit() {
         return (int) limit;
     }
@@ -114,11 +125,11 @@ final class GradientLimit {
     }
 
     /**
-     * An attempt has ended. One that failed counts only if it took at least as long as without load: one that fails at once says
-     * nothing of the load.
+     * Records that an attempt has ended. A failed attempt counts only if it took at least as long as an attempt without
+     * load, since an immediate failure says nothing about the load.
      *
-     * @param begun when it began
-     * @param running how many ran when it ended, with itself
+     * @param begun when the attempt began
+     * @param running the number of attempts that were running when it ended, including itself
      * @return whether the limit has changed
      */
     boolean ended(long begun, long now, int running, boolean failed) {
@@ -139,7 +150,7 @@ final class GradientLimit {
             window.add(took);
             mostRunning = Math.max(mostRunning, running);
         }
-        // Of a burst, the fast attempts end first. So a window that may start the limiting covers two whole bursts.
+        // The fast attempts of a burst end first, so a window that may start the limiting must cover two whole bursts.
         int enough = watching ? 2 * Math.max(WINDOW_ATTEMPTS, isPilingUp(running) ? 0 : mostRunning) : WINDOW_ATTEMPTS;
         if (window.count() < enough || now - windowNanos < WINDOW_NANOS) {
             return false;
@@ -183,8 +194,8 @@ final class GradientLimit {
     private void watch(long now) {
         boolean slow = window.slowdown(baseline, CERTAIN) > TOLERANCE;
         slowWindows = slow ? slowWindows + 1 : 0;
-        // When traffic rises, its fast attempts end first. By Little's law, the two sums agree once the slow ones end,
-        // too.
+        // When traffic rises, the fast attempts end first. By Little's law, endedNanos and busyNanos agree once the
+        // slow attempts end too.
         settledWindows = endedNanos * TOLERANCE >= busyNanos ? Math.min(2, settledWindows + 1) : 0;
         boolean settled = settledWindows == 2;
         fastWindows = settled && baseline.slowdown(window, LIKELY) > TOLERANCE ? fastWindows + 1 : 0;

@@ -24,7 +24,8 @@ final class KeyedBulkhead implements Admission {
     @Override
     public long enter(@Nullable Object self, @Nullable Object key) {
         Object id = scope.key(self, key);
-        // A key that the method modifies would not find its permit again; a layer remembers the compartment instead.
+        // If the method modified the key, its permit could not be found again. For a mutable key, a layer remembers the
+        // compartment instead.
         if (Keys.isImmutable(id)) {
             KeyedPermits.Compartment compartment = keys.pin(id);
             int cell = compartment.permits().take();

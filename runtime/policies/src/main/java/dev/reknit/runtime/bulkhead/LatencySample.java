@@ -39,10 +39,10 @@ final class LatencySample {
     }
 
     /**
-     * Returns how many times slower this sample is than another, beyond random variation. Both must have latencies.
+     * Returns how many times slower this sample is than another, beyond random variation. Neither sample may be empty.
      *
-     * @param errors how many standard errors of the difference are attributed to noise. The larger variance stands for
-     *     both samples, because a small one may have missed the rare slow attempts
+     * @param errors how many standard errors of the difference are attributed to noise. The larger variance is used for
+     *     both samples, because a small sample may have missed the rare slow attempts
      */
     double slowdown(LatencySample other, int errors) {
         double error = Math.sqrt(Math.max(variance(), other.variance()) * (1.0 / count + 1.0 / other.count));

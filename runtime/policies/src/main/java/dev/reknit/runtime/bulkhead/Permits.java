@@ -27,7 +27,7 @@ public final class Permits implements BulkheadState {
     private final StripedPermits slots;
     private final LongAdder rejected = new LongAdder();
 
-    /** Permits whose attempt is over, and that only its unfinished work still holds. */
+    /** The number of permits whose attempt is over, and that are held only by the attempt's unfinished work. */
     private final AtomicInteger lingering = new AtomicInteger();
 
     /**
@@ -46,7 +46,7 @@ public final class Permits implements BulkheadState {
     /** Null if the limit is fixed. */
     private volatile @Nullable AdaptiveLimit adaptive;
 
-    /** The number of waiters plus that of permits to retire. While it is 0, a release needs no lock. */
+    /** The number of waiters plus the number of permits to retire. While it is 0, a release needs no lock. */
     private volatile int unsettled;
 
     /** Creates permits. {@code most} is the expected maximum, and {@code limit} the initial number. */
@@ -150,8 +150,9 @@ public final class Permits implements BulkheadState {
     }
 
     /**
-     * Returns the ticket for a permit that was just taken. It has the cell in its six lowest bits, and in the rest the
-     * start of the attempt or {@link AdaptiveLimit#UNTIMED}. It never equals one of the special tickets of admissions.
+     * Returns the ticket for a permit that was just taken. The six lowest bits hold the cell, and the other bits hold
+     * the start time of the attempt or {@link AdaptiveLimit#UNTIMED}. The ticket never equals one of the special
+     * tickets of admissions.
      */
     long ticket(int cell) {
         AdaptiveLimit measured = adaptive;
@@ -172,7 +173,10 @@ public final class Permits implements BulkheadState {
         lingering.addAndGet(change);
     }
 
-    /** Leaves out unfinished work: a test may let a future time out, and never complete it. */
+    /**
+     * Returns the number of held and awaited permits. Permits that only unfinished work holds are excluded, because a
+     * test may let a future time out and never complete it.
+     */
     @Override
     public int leased() {
         return Math.max(0, running() - lingering.get()) + waiting();
@@ -208,7 +212,7 @@ public final class Permits implements BulkheadState {
         return slots.releases() - resizeReleases + running();
     }
 
-    /** How many calls were ever rejected. */
+    /** Returns the total number of rejected calls. */
     @Override
     public long rejectedTotal() {
         return rejected.sum();

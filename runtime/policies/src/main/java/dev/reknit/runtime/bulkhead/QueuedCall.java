@@ -8,8 +8,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An asynchronous attempt that waits for a permit, and completes when it has one. It continues on a thread of the
- * scheduler. The releasing thread has its own work, and a whole queue could pile up on its stack.
+ * An asynchronous attempt that waits for a permit, and completes when it has one. The attempt continues on a thread of
+ * the scheduler rather than on the releasing thread, because that thread has its own work, and a whole queue could pile
+ * up on its stack.
  */
 final class QueuedCall extends CompletableFuture<Void> implements Waiter {
     private final Permits permits;
@@ -18,7 +19,7 @@ final class QueuedCall extends CompletableFuture<Void> implements Waiter {
     private int cell = StripedPermits.NONE;
     private @Nullable Cancellable expiry;
 
-    /** Written before this is complete, read after. */
+    /** Written before this future completes, and read afterwards. */
     private long ticket;
 
     private long grantedNanos;

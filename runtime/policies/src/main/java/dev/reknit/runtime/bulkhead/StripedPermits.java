@@ -5,20 +5,20 @@ import java.lang.invoke.VarHandle;
 
 /**
  * The free permits, striped over cells to reduce contention. Each thread has a home cell, selected by its id, and scans
- * the others only if that is empty. It returns permits to its home cell, so they move to where they are needed, also
- * after a resize.
+ * the other cells only if its home cell is empty. A thread returns permits to its home cell, so permits move to where
+ * they are needed, also after a resize.
  *
  * <p>The count is still exact: {@link #take} fails only if all cells were empty at some moment during the call. It
  * scans the cells twice, and concludes that they are empty if no cell's count of releases has changed (the double
- * collect of Afek et al., "Atomic Snapshots of Shared Memory", JACM 40(4), 1993, section 3). That is lock-free, because
- * it scans again only after another thread's release.
+ * collect of Afek et al., "Atomic Snapshots of Shared Memory", JACM 40(4), 1993, section 3). The algorithm is
+ * lock-free, because it scans again only after another thread's release.
  *
- * <p>Taking and returning each cost one atomic operation on one padded cell. The number of cells follows that of the
- * processors, up to {@value #MAX_CELLS}. It does not exceed the initial number of permits, so that few permits are not
- * searched for in many cells.
+ * <p>Taking and returning a permit each cost one atomic operation on one padded cell. The number of cells grows with
+ * the number of processors, up to {@value #MAX_CELLS}. It does not exceed the initial number of permits, so that a
+ * thread does not search many cells for a few permits.
  */
 final class StripedPermits {
-    /** No cell: there was no permit. */
+    /** Returned instead of a cell if no permit was available. */
     static final int NONE = -1;
 
     /** The index of a cell must fit in six bits of a ticket. */
@@ -27,7 +27,7 @@ final class StripedPermits {
     /** A cell has its free permits in the low bits, and its total of releases in the rest. */
     private static final int FREE_BITS = 20;
 
-    /** The most permits there may be. */
+    /** The maximum number of permits. */
     static final int MAX_PERMITS = (1 << FREE_BITS) - 1;
 
     private static final long RELEASE = 1L << FREE_BITS;
@@ -51,7 +51,10 @@ final class StripedPermits {
         cells = new long[(number + 1) << SPACING];
     }
 
-    /** Takes a permit from this thread's own cell. {@link #NONE} if that is empty, or another thread was quicker. */
+    /**
+     * Takes a permit from this thread's own cell. Returns {@link #NONE} if that cell is empty, or another thread won
+     * the race for it.
+     */
     int takeOwn() {
         int cell = own();
         int at = index(cell);
@@ -78,8 +81,8 @@ final class StripedPermits {
                     }
                     found = (long) CELL.getVolatile(cells, at);
                 }
-                // The cell is empty, so this is its count of releases. That only grows, so equal sums mean unchanged
-                // cells.
+                // The cell is empty, so its value holds only its count of releases. The count only grows, so equal sums
+                // mean unchanged cells.
                 sum += found;
             }
             if (again && sum == releases) {
@@ -103,7 +106,7 @@ final class StripedPermits {
         }
     }
 
-    /** How many cells there are. */
+    /** Returns the number of cells. */
     int cells() {
         return mask + 1;
     }

@@ -1,7 +1,7 @@
 /**
- * {@link dev.reknit.Bulkhead}. Start reading at {@link dev.reknit.runtime.bulkhead.Permits}, which decides who runs
- * and who waits; {@link dev.reknit.runtime.bulkhead.StripedPermits} counts, {@link dev.reknit.runtime.bulkhead.GradientLimit} finds the
- * limit of an adaptive bulkhead.
+ * The implementation of {@link dev.reknit.Bulkhead}. Start reading at {@link dev.reknit.runtime.bulkhead.Permits},
+ * which decides which attempts run and which wait. {@link dev.reknit.runtime.bulkhead.StripedPermits} counts the free
+ * permits, and {@link dev.reknit.runtime.bulkhead.GradientLimit} finds the limit of an adaptive bulkhead.
  */
 @NullMarked
 package dev.reknit.runtime.bulkhead;

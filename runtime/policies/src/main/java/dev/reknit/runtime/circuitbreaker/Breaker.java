@@ -48,7 +48,7 @@ public final class Breaker implements Viewed {
         }
     }
 
-    /** Instead of a ticket: the call is rejected. */
+    /** Returned instead of a ticket if the call is rejected. */
     static final long REJECTED = CircuitState.REJECTED;
 
     private final String name;
@@ -57,10 +57,10 @@ public final class Breaker implements Viewed {
     private final BreakerCounters counters = new BreakerCounters();
     private volatile CircuitState phase;
 
-    /** Soft, because a failure may refer to the object whose breaker this is. */
+    /** The last failure. The reference is soft, because a failure may refer to the object that owns this breaker. */
     private volatile @Nullable SoftReference<LastFailure> lastFailure;
 
-    /** A failure, and its description once a rejection has needed that. */
+    /** A failure, and its description, which is computed when a rejection first needs it. */
     private static final class LastFailure {
         private final Throwable failure;
         private @Nullable String description;
@@ -173,7 +173,7 @@ public final class Breaker implements Viewed {
         return replace(at, next) ? ticket : CircuitState.ASK;
     }
 
-    /** Records the outcome of an admitted call. Call either this or {@link #forget}, once for each ticket. */
+    /** Records the outcome of an admitted call. Call either this method or {@link #forget}, once for each ticket. */
     void ended(long ticket, boolean failed, Clock clock) {
         CircuitState at = phase;
         if (ticket == Ticket.UNWATCHED) {
@@ -248,7 +248,7 @@ public final class Breaker implements Viewed {
         }
     }
 
-    /** Applies new settings. Recorded outcomes are kept if they have the same meaning under them. */
+    /** Applies new settings. Recorded outcomes are kept if they have the same meaning under the new settings. */
     void adopt(BreakerSettings settings, Clock clock) {
         while (true) {
             CircuitState at = phase;
@@ -345,7 +345,7 @@ public final class Breaker implements Viewed {
         return counters;
     }
 
-    /** The state; an open one becomes half-open only by the next call. */
+    /** Returns the state. An open breaker becomes half-open only when the next call arrives. */
     public BreakerState state() {
         return phase.state;
     }

@@ -4,7 +4,7 @@ import dev.reknit.BreakerState;
 import dev.reknit.runtime.Managed;
 import dev.reknit.runtime.circuitbreaker.CircuitBreakers.Control;
 
-/** A breaker as JMX sees it. */
+/** The JMX bean of a breaker. */
 record BreakerBean(Control control) implements Managed, CircuitBreakerMXBean {
     @Override
     public String beanType() {

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
  * Thread-safe.
  */
 public final class BreakerCounters {
-    /** In the order of {@link BreakerState}. */
+    /** The time spent in each state, in the order of {@link BreakerState}. */
     private final AtomicLongArray nanos = new AtomicLongArray(6);
 
     private final LongAdder failures = new LongAdder();
@@ -29,7 +29,7 @@ public final class BreakerCounters {
         return slow.sum();
     }
 
-    /** Calls that were rejected. */
+    /** Returns the number of rejected calls. */
     public long rejected() {
         return rejected.sum();
     }

@@ -14,15 +14,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One breaker for each object, which is collected with it, or for each key. A call costs one lookup in a concurrent map
- * on entry, and another on exit.
+ * A group of breakers, with one breaker for each object or for each key. An object's breaker is garbage-collected with
+ * the object. A call costs one lookup in a concurrent map on entry, and another on exit.
  *
  * <p>At most 10,000 keys are kept, by frequency and recency of use (W-TinyLFU [1]). An evicted breaker restarts closed,
- * so one that is open or forced must not be evicted. It has the weight 0, which the cache never evicts. Each transition
- * updates the weight, and reinserts the breaker if it was evicted at that moment. An open breaker gets its weight back
- * when its delay ends, even without a call; otherwise keys that never return would pile up. Beyond the 10,000, the
- * cache therefore holds only breakers that an operator has forced, or that opened during the latest delay, each after
- * {@code requestVolumeThreshold} calls.
+ * so an open or forced breaker must not be evicted. Such a breaker has the weight 0, which the cache never evicts. Each
+ * transition updates the weight, and reinserts the breaker if it was evicted at that moment. An open breaker gets its
+ * weight back when its delay ends, even without a call; otherwise keys that never return would pile up. Beyond the
+ * 10,000 keys, the cache therefore holds only breakers that an operator has forced, or that opened during the latest
+ * delay, each after {@code requestVolumeThreshold} calls.
  *
  * <ol>
  *   <li>G. Einziger, R. Friedman, B. Manes, <cite>TinyLFU: A Highly Efficient Cache Admission Policy</cite>, ACM
@@ -166,7 +166,10 @@ final class BreakerGroup implements BreakerSelector, Viewed {
         }
     }
 
-    /** The cache weighs the result while it locks the entry, so the last caller weighs the latest state. */
+    /**
+     * Updates the weight of a breaker. The cache weighs the result while it locks the entry, so the last caller weighs
+     * the latest state.
+     */
     private void weigh(Object key, Breaker breaker) {
         var unused = breakers.asMap().compute(key, (same, found) -> isKept(breaker) ? breaker : found);
     }

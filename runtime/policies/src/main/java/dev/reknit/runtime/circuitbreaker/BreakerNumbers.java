@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The numeric attributes of a {@link CircuitBreaker}, and their allowed ranges. The runtime fills it from the
- * annotation and the weaver from the class file, so both apply the same rules.
+ * The numeric attributes of a {@link CircuitBreaker}, and their allowed ranges. The runtime fills this record from the
+ * annotation, and the weaver fills it from the class file, so both apply the same rules.
  *
  * @hidden Internal; not part of the API.
  */
@@ -48,7 +48,7 @@ public record BreakerNumbers(
                 breaker.trialTimeoutUnit());
     }
 
-    /** Every number that is out of range; empty if all are allowed. */
+    /** Returns a violation for each number that is out of range; empty if all are allowed. */
     public List<Violation> violations() {
         List<Violation> found = new ArrayList<>();
         require(delay >= 0, "delay", delay, "0 or more", found);

@@ -24,7 +24,7 @@ import dev.reknit.runtime.time.Clock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Rejects calls that would most likely fail; the decisions are {@link Breaker}'s. */
+/** Rejects calls that would most likely fail. The decisions are made by {@link Breaker}. */
 final class BreakerPolicy implements Policy {
     private final BreakerSettings settings;
     private final FailureMatcher failures;
@@ -55,7 +55,10 @@ final class BreakerPolicy implements Policy {
         ofName = name.isEmpty() ? null : context.named(name, NamedSettings.class, NamedSettings::new);
     }
 
-    /** Registers the gauges and the bean. Both describe one breaker, so a method with many has no bean and reads 0. */
+    /**
+     * Registers the gauges and the bean. Both describe a single breaker, so a method with many breakers has no bean,
+     * and its gauges read 0.
+     */
     private void monitor(PlanContext context) {
         if (breakers instanceof BreakerSelector.One one) {
             BreakerMonitoring monitoring = new BreakerMonitoring(one.breaker(), clock());
@@ -145,7 +148,7 @@ final class BreakerPolicy implements Policy {
                 && run.verdict().failure();
         meters.ended(!failed);
         if (failed) {
-            // Without the result, which may hold a connection.
+            // The remembered failure omits the result, which may hold a connection.
             breaker.remember(
                     failure != null
                             ? failure
@@ -154,7 +157,10 @@ final class BreakerPolicy implements Policy {
         breaker.ended(ticket, failed, clock());
     }
 
-    /** Returns whether an outcome says nothing about the callee. MicroProfile specifies that every outcome counts. */
+    /**
+     * Returns whether an outcome says nothing about the callee. Always false for an intercepted method, since
+     * MicroProfile specifies that every outcome counts.
+     */
     private boolean isNeutral(Run run) {
         Throwable failure = run.failure();
         if (method.isIntercepted()) {

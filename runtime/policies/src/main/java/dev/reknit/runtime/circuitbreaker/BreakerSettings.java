@@ -29,7 +29,10 @@ record BreakerSettings(
         long maxDelayNanos) {
     private static final int DEFAULT_GROWTH = 10;
 
-    /** Creates settings without the options: a full window decides, and the open time is constant. */
+    /**
+     * Creates settings without the optional attributes: the breaker opens only on a full window, and the open time is
+     * constant.
+     */
     BreakerSettings(
             long delayNanos,
             int volume,
@@ -54,9 +57,10 @@ record BreakerSettings(
     }
 
     /**
-     * Reads an annotation.
+     * Reads the settings from an annotation.
      *
-     * @throws IllegalArgumentException if {@link BreakerNumbers#violations()} finds a number out of range; names all
+     * @throws IllegalArgumentException if {@link BreakerNumbers#violations()} finds a number out of range; the message
+     *     names all such numbers
      */
     static BreakerSettings of(CircuitBreaker breaker) {
         BreakerNumbers numbers = BreakerNumbers.of(breaker);
@@ -94,7 +98,7 @@ record BreakerSettings(
                 : Math.min(maxDelayNanos, (long) (delayNanos * Math.pow(delayFactor, failedTrials)));
     }
 
-    /** An empty window. */
+    /** Creates an empty window. */
     Window window(long now) {
         if (windowNanos > 0) {
             return new TimeWindow(windowNanos, now);
@@ -102,14 +106,14 @@ record BreakerSettings(
         return volume <= BitWindow.MAX_SIZE ? new BitWindow(volume) : new RingWindow(volume);
     }
 
-    /** Whether outcomes that were recorded under other settings can be kept. */
+    /** Returns whether outcomes that were recorded under other settings can be kept. */
     boolean keepsOutcomesOf(BreakerSettings other) {
         return windowNanos == other.windowNanos
                 && slowCallNanos == other.slowCallNanos
                 && (volume == other.volume || windowNanos > 0);
     }
 
-    /** Whether a call that has taken so long is slow. */
+    /** Returns whether a call of the given duration counts as slow. */
     boolean isSlow(long nanos) {
         return slowCallNanos > 0 && nanos > slowCallNanos;
     }

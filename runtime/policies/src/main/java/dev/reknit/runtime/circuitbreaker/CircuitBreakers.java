@@ -82,12 +82,12 @@ public final class CircuitBreakers {
             return breaker.name();
         }
 
-        /** The state; an open one becomes half-open only by the next call. */
+        /** Returns the state. An open breaker becomes half-open only when the next call arrives. */
         public BreakerState state() {
             return breaker.state();
         }
 
-        /** The state with its window and thresholds. */
+        /** Returns a snapshot of the state, with its window and thresholds. */
         public BreakerView view() {
             return breaker.views(breaker.name(), clock).get(0);
         }
@@ -117,17 +117,17 @@ public final class CircuitBreakers {
             breaker.halfOpenNow(clock);
         }
 
-        /** Rejects calls until it is reset. */
+        /** Rejects calls until the breaker is reset. */
         public void forceOpen() {
             breaker.force(BreakerState.FORCED_OPEN, clock);
         }
 
-        /** Admits all calls until it is reset; failures are still counted. */
+        /** Admits all calls until the breaker is reset; failures are still counted. */
         public void forceClosed() {
             breaker.force(BreakerState.FORCED_CLOSED, clock);
         }
 
-        /** Lets calls pass and counts nothing until it is reset. */
+        /** Admits all calls and counts nothing until the breaker is reset. */
         public void disable() {
             breaker.force(BreakerState.DISABLED, clock);
         }

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * of an earlier state write to discarded windows. Immutable except for the windows.
  */
 abstract sealed class CircuitState {
-    /** Instead of a ticket: admission depends on the time or on other calls. */
+    /** Used instead of a ticket if admission depends on the time or on other calls. */
     static final long ASK = -1;
 
-    /** Never clean, because nothing is recorded in it. */
+    /** A window that is never clean, because nothing is recorded in it. */
     private static final Window NOT_QUIET = new BitWindow(1);
 
-    /** Instead of a ticket: the call is rejected. */
+    /** Used instead of a ticket if the call is rejected. */
     static final long REJECTED = -2;
 
     /** The ticket of every call, or {@link #ASK} or {@link #REJECTED}. */
@@ -39,12 +39,15 @@ abstract sealed class CircuitState {
         this.since = since;
     }
 
-    /** The {@link PackedCounts} of failures in the window; 0 in a state that has none. */
+    /** Returns the {@link PackedCounts} of failures in the window; 0 in a state that has no window. */
     long failures(long now) {
         return 0;
     }
 
-    /** The {@link PackedCounts} of slow calls in the window, running ones included. As {@link #failures}. */
+    /**
+     * Returns the {@link PackedCounts} of slow calls in the window, including running calls. Like {@link #failures},
+     * returns 0 in a state that has no window.
+     */
     long slow(long now) {
         return 0;
     }
@@ -80,7 +83,7 @@ abstract sealed class CircuitState {
 
         /** Creates a closed state with empty windows. */
         static Closed empty(BreakerSettings settings, long generation, long now) {
-            // One more step, so that rounding the start and the end cannot make a call seem slow.
+            // Adds one step to the threshold, so that rounding the start and the end cannot make a call seem slow.
             Timing timing = settings.slowCallNanos() == 0
                     ? null
                     : new Timing(
@@ -181,7 +184,7 @@ abstract sealed class CircuitState {
             return new Open(other, since, failedTrials);
         }
 
-        /** How long calls are still rejected; 0 or less if no longer. */
+        /** Returns how much longer calls are rejected; 0 or less once the delay is over. */
         long remaining(long now) {
             return settings.openNanos(failedTrials) - Math.max(0, now - since);
         }
@@ -220,7 +223,7 @@ abstract sealed class CircuitState {
             return trials.stream().anyMatch(each -> each.ticket == ticket);
         }
 
-        /** Whether a trial that is running is slow already. */
+        /** Returns whether a running trial has already become slow. */
         boolean hasSlowTrial(long now) {
             return trials.stream().anyMatch(each -> settings.isSlow(now - each.began));
         }
@@ -247,7 +250,7 @@ abstract sealed class CircuitState {
                     Stream.concat(live.stream(), Stream.of(added)).toList());
         }
 
-        /** Whether one more success closes the breaker. */
+        /** Returns whether one more success closes the breaker. */
         boolean needsOnlyOne() {
             return successes + 1 >= settings.successThreshold();
         }

@@ -54,7 +54,7 @@ final class InFlightCalls {
             long found = places.get(at);
             long ahead = ahead(part, found);
             if (ahead < 0) {
-                // This thread was so delayed that the counter has been reused.
+                // This thread was delayed for so long that the counter has been reused.
                 slow.getAndIncrement();
                 return;
             }

@@ -8,7 +8,10 @@ final class NamedSettings {
     private @Nullable BreakerSettings settings;
     private @Nullable Site from;
 
-    /** Replaces the settings. Returns the other method whose different settings they replace, or null. */
+    /**
+     * Replaces the settings. If the previous settings were different and came from another method, returns that method;
+     * otherwise returns null.
+     */
     synchronized @Nullable Site replace(BreakerSettings next, Site site) {
         Site before = settings == null || settings.equals(next) || site.equals(from) ? null : from;
         settings = next;

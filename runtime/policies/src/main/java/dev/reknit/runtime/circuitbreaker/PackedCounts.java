@@ -1,6 +1,9 @@
 package dev.reknit.runtime.circuitbreaker;
 
-/** How many outcomes a window holds and how many of them are marked, in one {@code long}, so that none is allocated. */
+/**
+ * Packs the number of outcomes in a window and the number of marked outcomes into one {@code long}, so that no object
+ * is allocated.
+ */
 final class PackedCounts {
     private PackedCounts() {}
 
@@ -10,18 +13,19 @@ final class PackedCounts {
         return (total >>> shift) << 32 | marked >>> shift;
     }
 
-    /** How many outcomes there are. */
+    /** Returns the number of outcomes. */
     static int total(long tally) {
         return (int) (tally >>> 32);
     }
 
-    /** How many of them are marked. */
+    /** Returns the number of marked outcomes. */
     static int marked(long tally) {
         return (int) tally;
     }
 
     /**
-     * Returns whether the total has reached the minimum, and the marked share the ratio. At least one must be marked.
+     * Returns whether the total has reached the minimum, and the share of marked outcomes has reached the ratio. At
+     * least one outcome must be marked.
      */
     static boolean reaches(long tally, int volume, double ratio) {
         int total = total(tally);

@@ -3,13 +3,13 @@ package dev.reknit.runtime.circuitbreaker;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * A count-based window of up to about a million outcomes, in a ring of 4 bytes each. The word holds the next index, the
- * number of marked outcomes, and the latest outcome. The next recorder copies that into the ring, so one
- * compare-and-set both adds an outcome and removes the one that it displaces.
+ * A count-based window of up to about a million outcomes, in a ring with 4 bytes for each outcome. The state word holds
+ * the next index, the number of marked outcomes, and the latest outcome. The next thread that records copies the latest
+ * outcome into the ring, so one compare-and-set both adds an outcome and removes the outcome that it displaces.
  *
- * <p>Each entry holds an outcome and its lap. A delayed thread whose entry another has already written finds an
- * unexpected lap, and leaves it alone. Laps are counted modulo 2^21, so only a thread that pauses for exactly that many
- * could do harm.
+ * <p>Each entry holds an outcome and its lap around the ring. If another thread has already written a delayed thread's
+ * entry, the delayed thread finds an unexpected lap, and leaves the entry alone. Laps are counted modulo 2^21, so only
+ * a thread that pauses for exactly that many laps could do harm.
  */
 final class RingWindow extends Window {
     static final int MAX_SIZE = (1 << 20) - 1;
@@ -48,7 +48,7 @@ final class RingWindow extends Window {
                 return PackedCounts.of(size, 0);
             }
             writeLast(word);
-            // Valid if the word is unchanged; otherwise the compare-and-set fails.
+            // This read is valid if the word is unchanged; otherwise the compare-and-set fails.
             int displaced = (word & FULL) == 0 ? 0 : ring.get(index(word)) & 1;
             long next = next(word, marked(word) - displaced + (marked ? 1 : 0), marked);
             if (replace(word, next)) {

@@ -16,7 +16,7 @@ final class Ticket {
     /** Like {@link #COUNTED}, with 19 bits of the generation above 42 bits of the call's start, in time steps. */
     static final int TIMED = 2;
 
-    /** A trial; the number is its own. */
+    /** Issued for a trial call; the number identifies the trial. */
     static final int TRIAL = 3;
 
     private static final int STEP_BITS = 42;
@@ -47,7 +47,7 @@ final class Ticket {
         return ticket >>> STEP_BITS + 2 == (generation & GENERATION_MASK);
     }
 
-    /** The step at which a {@link #TIMED} call began, seen from a step that is at most 52 days later. */
+    /** Returns the step at which a {@link #TIMED} call began, given a step that is at most 52 days later. */
     static long began(long ticket, long step) {
         return step - (step - (ticket >>> 2) & STEP_MASK);
     }

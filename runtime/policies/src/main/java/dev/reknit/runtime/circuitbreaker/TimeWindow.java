@@ -16,7 +16,7 @@ final class TimeWindow extends Window {
     private final long origin;
     private final long bucketNanos;
 
-    /** The marked outcomes in the upper half, all in the lower. */
+    /** Holds the number of marked outcomes in the upper half, and the number of all outcomes in the lower half. */
     private static final class Bucket extends AtomicLong {
         private static final long serialVersionUID = 1;
 
@@ -58,7 +58,7 @@ final class TimeWindow extends Window {
         return Math.floorDiv(now - origin, bucketNanos);
     }
 
-    /** Returns the bucket of a tenth; null if a later one has replaced it. */
+    /** Returns the bucket for a tenth of the window; null if the bucket of a later tenth has replaced it. */
     private @Nullable Bucket bucket(long tenth) {
         int at = Math.floorMod(tenth, BUCKETS);
         while (true) {

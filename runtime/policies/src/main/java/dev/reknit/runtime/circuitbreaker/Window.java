@@ -4,9 +4,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * A lock-free sliding window of outcomes, each of which may be <i>marked</i>: as failed in one window, as slow in
- * another. Every kind keeps a word whose sign shows whether another unmarked outcome would change anything. That test
- * takes one read and no virtual call, so healthy calls write nothing.
+ * A lock-free sliding window of outcomes, each of which may be <i>marked</i>. One window marks failed calls, and
+ * another marks slow calls. Every kind of window keeps a word whose sign shows whether another unmarked outcome would
+ * change anything. That test takes one read and no virtual call, so healthy calls write nothing.
  */
 abstract class Window {
     private static final VarHandle WORD;
@@ -45,7 +45,7 @@ abstract class Window {
      * Records an outcome.
      *
      * @param now used only by time-based windows
-     * @return the {@link PackedCounts} including it
+     * @return the {@link PackedCounts}, including the new outcome
      */
     abstract long record(boolean marked, long now);
 

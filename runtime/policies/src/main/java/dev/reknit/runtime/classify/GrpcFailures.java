@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  * Classifies the status exceptions of gRPC.
  *
  * <p>{@code UNAVAILABLE}, {@code DEADLINE_EXCEEDED} and {@code RESOURCE_EXHAUSTED} are {@linkplain Verdict#TRANSIENT
- * transient}. {@code INTERNAL}, {@code UNKNOWN}, {@code DATA_LOSS} and {@code UNIMPLEMENTED} are {@linkplain
- * Verdict#PERMANENT permanent}. {@code ABORTED} is retried without counting as a failure. Any other code is an answer.
+ * transient}. {@code INTERNAL}, {@code UNKNOWN}, {@code DATA_LOSS} and {@code UNIMPLEMENTED} are
+ * {@linkplain Verdict#PERMANENT permanent}. {@code ABORTED} is retried without counting as a failure. Any other code is
+ * an answer.
  *
  * <p>As in gRPC's own retries (gRFC A6), the trailer {@code grpc-retry-pushback-ms} gives the delay, and forbids the
- * retry if it is negative or malformed; and an expired deadline of the caller ends the retries. A call that was not sent
- * because its deadline had passed, or its context was cancelled, is {@linkplain #isLocal local}.
+ * retry if it is negative or malformed; and an expired deadline of the caller ends the retries. A call that was not
+ * sent because its deadline had passed, or its context was cancelled, is {@linkplain #isLocal local}.
  */
 public final class GrpcFailures implements Classifier {
     private static final String[] EXCEPTIONS = {"io.grpc.StatusRuntimeException", "io.grpc.StatusException"};
@@ -82,7 +83,7 @@ public final class GrpcFailures implements Classifier {
     @Override
     public boolean isLocal(Throwable failure) {
         Object status = STATUS.read(failure);
-        // A server may pass on the same status from a call of its own, but then there are trailers.
+        // A server may forward the same status from one of its own calls, but in that case the failure has trailers.
         if (!(DESCRIPTION.read(status) instanceof String description)
                 || (KEYS.read(TRAILERS.read(failure)) instanceof Set<?> keys && !keys.isEmpty())) {
             return false;

@@ -16,22 +16,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Classifies the responses and exceptions of the JDK's {@code HttpClient}; Spring's {@code RestClient}, {@code
- * RestTemplate}, {@code WebClient} and HTTP interfaces; OkHttp, Retrofit, Feign, Apache HttpClient 5 and the AWS SDK 2.
+ * Classifies the responses and exceptions of the JDK's {@code HttpClient}; Spring's {@code RestClient},
+ * {@code RestTemplate}, {@code WebClient} and HTTP interfaces; OkHttp, Retrofit, Feign, Apache HttpClient 5 and the AWS
+ * SDK 2.
  *
- * <p>408 and 429 are {@linkplain Verdict#NOT_EXECUTED not executed}, as is 413 with {@code Retry-After}. 501 and 505 are
- * {@linkplain Verdict#PERMANENT permanent}, and other 5xx {@linkplain Verdict#TRANSIENT transient}. Any other status is
- * an answer. {@code Retry-After} gives the delay.
+ * <p>408 and 429 are {@linkplain Verdict#NOT_EXECUTED not executed}, as is 413 with {@code Retry-After}. 501 and 505
+ * are {@linkplain Verdict#PERMANENT permanent}, and other 5xx {@linkplain Verdict#TRANSIENT transient}. Any other
+ * status is an answer. {@code Retry-After} gives the delay.
  *
  * <p>A call that may have been executed is repeated only if it is declared {@link dev.reknit.Idempotent}, or its HTTP
- * method is known to be idempotent, as GET and PUT are. The method is taken from the outcome, the arguments,
- * the annotations of a client interface, and the calls in the guarded code.
+ * method is known to be idempotent, as GET and PUT are. The method is taken from the outcome, the arguments, the
+ * annotations of a client interface, and the calls in the guarded code.
  */
 public final class HttpFailures implements Classifier, ReadsHttp {
     private static final String AWS = "software.amazon.awssdk.core.exception.";
     private static final Getter THROTTLED = Getter.of("isThrottlingException", AWS + "SdkServiceException");
 
-    /** How the AWS SDK attaches the failures of its own earlier attempts. */
+    /** The message prefix with which the AWS SDK attaches the failures of its own earlier attempts. */
     private static final String AWS_ATTEMPT = "Request attempt ";
 
     private static final int CONTENT_TOO_LARGE = 413;
@@ -97,7 +98,10 @@ public final class HttpFailures implements Classifier, ReadsHttp {
                 : verdict;
     }
 
-    /** The status says nothing about a request that was redirected, or that the client has already repeated. */
+    /**
+     * Returns whether a response follows a redirected non-idempotent request, or a request that the client has already
+     * repeated. The status then says nothing about the earlier request.
+     */
     private static boolean followsOtherRequest(Object response) {
         if (response instanceof Throwable failure) {
             for (Throwable each : failure.getSuppressed()) {

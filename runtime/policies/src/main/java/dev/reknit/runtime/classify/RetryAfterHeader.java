@@ -15,7 +15,10 @@ import java.util.Locale;
 final class RetryAfterHeader {
     private static final int MAX_DIGITS = 18;
 
-    /** A year of two digits that would be further in the future than this lies in the past (section 5.6.7). */
+    /**
+     * A two-digit year that would be more than this many years in the future is taken to be in the past (section
+     * 5.6.7).
+     */
     private static final int YEARS_AHEAD = 50;
 
     private static final DateTimeFormatter ASCTIME =
@@ -52,7 +55,7 @@ final class RetryAfterHeader {
             try {
                 return ZonedDateTime.parse(text, each).toInstant();
             } catch (DateTimeException otherFormat) {
-                // Try the next one.
+                // Try the next format.
             }
         }
         return otherwise;

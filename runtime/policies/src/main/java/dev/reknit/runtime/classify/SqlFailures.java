@@ -24,7 +24,8 @@ public final class SqlFailures implements Classifier {
 
     @Override
     public @Nullable Verdict classify(Throwable failure) {
-        // HikariCP has no state of its own for this, and drivers use the same class for connections that break.
+        // HikariCP has no SQL state for a pool timeout, and drivers use the same exception class for connections that
+        // break.
         if (TRANSIENT_CONNECTION.read(failure) instanceof String message
                 && message.contains("Connection is not available")) {
             return Verdict.NOT_EXECUTED;

@@ -4,10 +4,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The classes that belong to the same application as a given one, and not to a library: those in the same two top
- * packages, such as {@code com.acme}, or three where many projects share the two, as in {@code io.github.acme}.
+ * The classes that belong to the same application as a given class, rather than to a library. They share the first two
+ * segments of the package name, such as {@code com.acme}, or the first three if many projects share the first two, as
+ * in {@code io.github.acme}.
  *
- * @param prefix what their binary names begin with; empty for the unnamed package
+ * @param prefix the prefix of their binary names; empty for the unnamed package
  */
 record ApplicationPackages(String prefix) {
     private static final Set<String> SHARED =

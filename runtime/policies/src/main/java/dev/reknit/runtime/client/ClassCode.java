@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads from a class file the methods and fields that each method uses. The layout is that of the JVM specification,
- * chapters 4 and 6. The runtime reads it, and not the weaver, because pool members, lambdas and classes under an aspect
- * are not woven.
+ * Reads from a class file the methods and fields that each method uses. The class file layout is defined in the JVM
+ * specification, chapters 4 and 6. The runtime rather than the weaver reads the file, because pool members, lambdas and
+ * classes under an aspect are not woven.
  */
 final class ClassCode {
     private static final int GETSTATIC = 178;

@@ -14,22 +14,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether a failed connection was the first of a call, so that no request was sent. It may not be if the client
- * follows redirects, or reconnects after the server has read the request.
+ * Determines whether a failed connection was the first connection of a call, so that no request was sent. It may not be
+ * the first if the client follows redirects, or reconnects after the server has read the request.
  *
- * <p>The stack traces show which libraries lie between the application and the socket. Each must be known to add no
- * connection. {@code HttpURLConnection} shows a second connection in its frames. The JDK's {@code HttpClient} and OkHttp
- * do not, so the client is looked up in the fields that the call can reach, and asked. The nearest clients decide; if
- * there is none, nothing is proven. The same search shows whether a response can have followed a redirect.
+ * <p>The stack traces show which libraries lie between the application and the socket. Each library must be known to
+ * open no additional connection. {@code HttpURLConnection} shows a second connection in its frames. The JDK's
+ * {@code HttpClient} and OkHttp do not, so the client is looked up in the fields that the call can reach, and its
+ * settings are read. The nearest clients decide; if no client is found, nothing is proven. The same search shows
+ * whether a response may have followed a redirect.
  */
 public final class FirstConnection {
-    /** Packages that pass a request on once. */
+    /** The packages that forward each request only once. */
     private static final Pattern TRANSPARENT =
             Pattern.compile("(java|javax|jdk|sun|com\\.sun|kotlin|kotlinx|reactor\\.core|"
                     + "reactor\\.adapter|dev\\.reknit|org\\.aspectj|okhttp3|okio|retrofit2|"
                     + "org\\.springframework\\.(web|http|aop|cglib|util))\\..*");
 
-    /** These have their own contract: JDBC drivers report a reconnection by their state, and gRPC has no redirects. */
+    /**
+     * The exceptions that are trusted because of their own contract: JDBC drivers report a reconnection by the SQL
+     * state, and gRPC has no redirects.
+     */
     private static final Pattern TRUSTED = Pattern.compile("java\\.sql\\.SQLException|io\\.grpc\\.Status\\w*Exception");
 
     private static final Pattern SECOND_CONNECTION =
@@ -92,8 +96,8 @@ public final class FirstConnection {
     }
 
     /**
-     * Returns whether a call can reach a client, and none that follows redirects. A response does not show which client
-     * has received it, so all of them count.
+     * Returns whether a call can reach at least one client, and none of the reachable clients follows redirects. A
+     * response does not show which client has received it, so all clients count.
      *
      * @param self the object or pool member that was called; null for a static method
      */
@@ -125,7 +129,7 @@ public final class FirstConnection {
                         && SECOND_CONNECTION.matcher(frame.getMethodName()).matches());
     }
 
-    /** Asks the clients of a library, if the frames show it. */
+    /** Checks the settings of a library's clients, if the stack frames show that library. */
     private static boolean connectOnce(
             List<StackTraceElement> frames,
             String library,
@@ -228,7 +232,10 @@ public final class FirstConnection {
         }
     }
 
-    /** These types lead to everything in the process. */
+    /**
+     * Returns whether a type is infrastructure that the search skips, because every object in the process is reachable
+     * from it.
+     */
     private static boolean isInfrastructure(Class<?> type) {
         return type.getName()
                 .matches(

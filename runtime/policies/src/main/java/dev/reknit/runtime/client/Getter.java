@@ -24,7 +24,7 @@ public final class Getter extends ClassValue<Optional<MethodHandle>> {
         this.parameters = parameters;
     }
 
-    /** Returns a method without parameters that each of some types has. */
+    /** Returns a getter for a method without parameters that each of the given types has. */
     public static Getter of(String name, String... owners) {
         return new Getter(List.of(owners), name);
     }

@@ -41,7 +41,10 @@ public final class HttpMessages {
     private static final List<Format> FORMATS =
             List.of(jdk(), spring(), webClientFilter(), okHttp(), feign(), apache(), apacheException(), aws());
 
-    /** The index in {@link #FORMATS}, or -1. A class of the JDK as the value does not retain this class loader. */
+    /**
+     * The index of each class in {@link #FORMATS}, or -1. The value is of a JDK class, so it does not retain this class
+     * loader.
+     */
     private static final ClassValue<Integer> FORMAT = new ClassValue<>() {
         @Override
         protected Integer computeValue(Class<?> type) {
@@ -56,7 +59,10 @@ public final class HttpMessages {
 
     private static final int WRAPPED = -2;
 
-    /** From a response or exception to its request, and from there to the method and its name. */
+    /**
+     * The getters that lead from a response or exception to its request, and from there to the HTTP method and its
+     * name.
+     */
     private static final List<Getter> TO_METHOD = List.of(
             Getter.of("request", JDK + "HttpResponse", REACTIVE + "ClientResponse", "okhttp3.Response", "okhttp3.Call"),
             Getter.of("request", FEIGN),
@@ -90,7 +96,11 @@ public final class HttpMessages {
         }
     };
 
-    /** @param key a getter that only the types of this library have */
+    /**
+     * How to read the status and the headers of one library's responses.
+     *
+     * @param key a getter that only the types of this library have
+     */
     private record Format(
             Getter key, ToIntFunction<Object> status, BiFunction<Object, String, @Nullable Object> header) {}
 
@@ -165,7 +175,7 @@ public final class HttpMessages {
         return new Format(status, status::readInt, (response, name) -> value.read(header.read(response, name)));
     }
 
-    /** This exception drops the headers. */
+    /** Returns the format of Apache's {@code HttpResponseException}, which does not keep the headers. */
     private static Format apacheException() {
         Getter status = Getter.of("getStatusCode", "org.apache.hc.client5.http.HttpResponseException");
         return new Format(status, status::readInt, (response, name) -> "");
@@ -238,7 +248,7 @@ public final class HttpMessages {
         return value == null ? "" : value.toString().strip();
     }
 
-    /** Returns what a request, or the response or exception of one, shows about its method. */
+    /** Returns the idempotency of the HTTP method that a request, a response or an exception shows. */
     public static Idempotency idempotency(@Nullable Object message) {
         if (message == null || message instanceof String) {
             return Idempotency.NO_REQUEST;
@@ -256,7 +266,7 @@ public final class HttpMessages {
                 .and(ofPrevious(message));
     }
 
-    /** Returns what a response shows about the requests that were redirected to its own. */
+    /** Returns the idempotency of the earlier requests that were redirected to the request of a response. */
     public static Idempotency ofPrevious(Object outcome) {
         Object response = unwrap(outcome);
         return idempotency(
@@ -265,7 +275,9 @@ public final class HttpMessages {
                         : OK_PREVIOUS.read(response));
     }
 
-    /** Returns whether a response or exception would not show a redirect, as those of Spring, Feign and Apache. */
+    /**
+     * Returns whether a response or exception would not show a redirect, as is the case for Spring, Feign and Apache.
+     */
     public static boolean hidesRedirects(Object outcome) {
         Class<?> type = unwrap(outcome).getClass();
         return isReadable(type) && !JDK_PREVIOUS.isOf(type) && !OK_PREVIOUS.isOf(type) && !AWS_STATUS.isOf(type);

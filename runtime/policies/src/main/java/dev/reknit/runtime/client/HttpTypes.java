@@ -3,14 +3,17 @@ package dev.reknit.runtime.client;
 import java.util.List;
 
 /**
- * Says whether a class has a supertype in one of the libraries that {@link HttpMessages} reads. Asking this first spares
- * an application without HTTP clients the loading of that class. Thread-safe.
+ * Determines whether a class has a supertype in one of the libraries that {@link HttpMessages} reads. Checking this
+ * first avoids loading {@code HttpMessages} in an application without HTTP clients. Thread-safe.
  */
 public final class HttpTypes extends ClassValue<Boolean> {
     /** The only instance. */
     public static final HttpTypes INSTANCE = new HttpTypes();
 
-    /** A test checks that these cover every type whose status {@link HttpMessages} can read. */
+    /**
+     * The packages of the supported libraries. A test checks that they cover every type whose status
+     * {@link HttpMessages} can read.
+     */
     static final List<String> PACKAGES = List.of(
             "java.net.http.",
             "org.springframework.http.",

@@ -2,7 +2,10 @@ package dev.reknit.runtime.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** What an annotation, an argument, an outcome or a piece of code shows about its requests, from the weakest claim. */
+/**
+ * What an annotation, an argument, an outcome or a piece of code shows about the idempotency of its requests. The
+ * constants are ordered from the weakest claim to the strongest.
+ */
 public enum Idempotency {
     /** No request is visible. */
     NO_REQUEST,
@@ -32,7 +35,10 @@ public enum Idempotency {
         return compareTo(other) >= 0 ? this : other;
     }
 
-    /** Combines two views of the same call: one that shows the method resolves the other's {@link #UNKNOWN}. */
+    /**
+     * Combines two views of the same call. If one view shows the HTTP method, it resolves an {@link #UNKNOWN} in the
+     * other.
+     */
     public Idempotency or(Idempotency other) {
         return and(other) == UNKNOWN && (this == IDEMPOTENT || other == IDEMPOTENT) ? IDEMPOTENT : and(other);
     }

@@ -28,22 +28,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a method, and the methods of the application that it calls, show about their requests. A timeout shows no HTTP
- * method, nor do many exceptions, so the code is the only witness. Calls whose target is not known make the result
- * {@link Idempotency#UNKNOWN}. Class files are read when a policy first needs the answer, and the answer is kept.
- * Immutable.
+ * What the code of a method, and of the application methods that it calls, shows about their requests. A timeout does
+ * not show the HTTP method, nor do many exceptions, so the code is the only evidence. Calls whose target is not known
+ * make the result {@link Idempotency#UNKNOWN}. Class files are read when a policy first needs the answer, and the
+ * answer is cached. Immutable.
  *
  * @param idempotency what the code shows about its requests
- * @param callbacks the abstract and overridable methods that it calls, whose code an object may {@linkplain #with supply}
- * @param staticFields the static fields that it reads, where clients may be
- * @param configuresClient whether it sets how a client follows redirects
+ * @param callbacks the abstract and overridable methods that the code calls, whose implementation an object may
+ *     {@linkplain #with supply}
+ * @param staticFields the static fields that the code reads, which may hold clients
+ * @param configuresClient whether the code sets how a client follows redirects
  */
 public record ReachedCode(
         Idempotency idempotency, List<Method> callbacks, List<Field> staticFields, boolean configuresClient) {
     /** Code that cannot be read. */
     public static final ReachedCode UNKNOWN = new ReachedCode(Idempotency.UNKNOWN, List.of(), List.of(), false);
 
-    /** Bounds the delay of the first retry. Code beyond it is unknown. */
+    /**
+     * The maximum number of methods to examine, which bounds the delay of the first retry. Code beyond this limit
+     * counts as unknown.
+     */
     private static final int MAX_METHODS = 500;
 
     /** Anonymous classes, and the lambdas of Kotlin that are compiled to classes. */
@@ -63,7 +67,10 @@ public record ReachedCode(
         }
     };
 
-    /** The results for one class: of the methods that it declares, and of those that its objects implement. */
+    /**
+     * The cached results for one class: for the methods that it declares, and for the methods that its objects
+     * implement.
+     */
     private record Known(
             Map<Method, ReachedCode> declared, Map<Method, ReachedCode> implemented, Map<Method, String> elsewhere) {}
 
@@ -97,8 +104,9 @@ public record ReachedCode(
     }
 
     /**
-     * A lambda's class does not name its code. The candidates are the lambdas of the enclosing class with the same
-     * interface and captured types, and they must agree.
+     * Examines the code of a lambda. A lambda's class does not name its implementation method. The candidates are
+     * therefore all lambdas of the enclosing class with the same interface and captured types, and their results must
+     * agree.
      */
     private static ReachedCode ofLambda(Class<?> lambda, Declarations declarations) {
         try {
@@ -126,8 +134,8 @@ public record ReachedCode(
     }
 
     /**
-     * Adds the code by which some objects implement the callbacks. An abstract one that none of them implements may send
-     * any request.
+     * Adds the code with which the given objects implement the callbacks. An abstract callback that none of the objects
+     * implements may send any request.
      */
     public ReachedCode with(List<@Nullable Object> objects, Declarations declarations) {
         ReachedCode all = this;
@@ -160,8 +168,9 @@ public record ReachedCode(
     }
 
     /**
-     * Finds a method that is declared not idempotent, and that another method may call on a thread which Reknit does
-     * not know: from a lambda or task that it, or a method that it calls, passes to an executor, a stage or a publisher.
+     * Finds a method that is declared not idempotent, and that the given method may call on a thread unknown to Reknit.
+     * Such a call is made from a lambda or task that the given method, or a method that it calls, passes to an
+     * executor, a stage or a publisher.
      *
      * @param lazy whether the method returns a publisher, so that even its direct calls may do their work elsewhere
      * @return the name of the called method; empty if there is none
@@ -195,7 +204,7 @@ public record ReachedCode(
                 .toList();
     }
 
-    /** Finds the method that a class declares or inherits, passing over the proxies of containers. */
+    /** Finds the method that a class declares or inherits, skipping the proxies of containers. */
     private static Method resolve(Class<?> type, String name, String descriptor) throws NoSuchMethodException {
         return Stream.concat(
                         Stream.<Class<?>>iterate(type, each -> each != null, Class::getSuperclass)
@@ -238,7 +247,10 @@ public record ReachedCode(
             this.declarations = declarations;
         }
 
-        /** Weavers move the body to a method with another name. AspectJ's is reached only through a closure. */
+        /**
+         * Starts the walk at a method. Weavers move the body to a method with another name, and the body that AspectJ
+         * moves is reached only through a closure.
+         */
         void begin(Method method) {
             String own = method.getName() + descriptor(method);
             enter(
@@ -268,7 +280,7 @@ public record ReachedCode(
 
         ReachedCode finish() {
             visitAll();
-            // A callback in a field is not the one in the arguments.
+            // A callback that is held in a field may differ from the callback in the arguments.
             boolean held = callbacks.stream()
                     .filter(ReachedCode::isAbstract)
                     .map(each -> each.getDeclaringClass().descriptorString())
@@ -310,7 +322,10 @@ public record ReachedCode(
             }
         }
 
-        /** The interface of a client often comes in a library of the service that it calls. */
+        /**
+         * Returns the idempotency that a method of a client interface declares. Such an interface often comes in a
+         * library of the service that it calls.
+         */
         private Idempotency ofClientInterface(Use use) {
             try {
                 Class<?> owner = Class.forName(use.owner(), false, origin.getClassLoader());

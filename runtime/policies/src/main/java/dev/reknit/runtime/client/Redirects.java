@@ -14,7 +14,7 @@ final class Redirects {
             Getter.of("followRedirectPredicate", "reactor.netty.http.client.HttpClientConfig");
     private static final Getter FEIGN = Getter.of("isFollowRedirects", "feign.Request$Options");
 
-    /** These let {@code HttpURLConnection} follow only the redirects of a GET. */
+    /** The request factories that let {@code HttpURLConnection} follow only the redirects of a GET. */
     private static final Pattern SPRING_SIMPLE =
             Pattern.compile("org\\.springframework\\..*[.$]SimpleClientHttps?RequestFactory");
 
@@ -23,7 +23,7 @@ final class Redirects {
 
     private Redirects() {}
 
-    /** Returns whether a client follows redirects; null if the object is no client whose settings can be read. */
+    /** Returns whether a client follows redirects; null if the object is not a client whose settings can be read. */
     static @Nullable Boolean areFollowedBy(Object object) throws ReflectiveOperationException {
         String type = object.getClass().getName();
         if (SPRING_SIMPLE.matcher(type).matches()) {
@@ -41,7 +41,10 @@ final class Redirects {
         return setting == null ? null : !setting.toString().matches("NEVER|false");
     }
 
-    /** Apache's clients expose no such setting. {@code disableRedirectHandling} removes a step from their chain. */
+    /**
+     * Returns whether the execution chain of an Apache client has a redirect step. These clients expose no redirect
+     * setting; {@code disableRedirectHandling} removes the step from the chain.
+     */
     private static boolean hasRedirectStep(Object client) throws ReflectiveOperationException {
         for (Object step = field(client, "execChain"); step != null; step = field(step, "next")) {
             Object handler = field(step, "handler");

@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Knows by which annotations, calls and constants an application selects the HTTP method of each client. */
+/** Recognizes the annotations, calls and constants by which an application selects the HTTP method for each client. */
 public final class RequestMethods {
     private static final String SPRING_METHOD = "org.springframework.http.HttpMethod";
     private static final String RETURNS_METHOD = ")Lorg/springframework/http/HttpMethod;";
@@ -80,7 +80,7 @@ public final class RequestMethods {
 
     private RequestMethods() {}
 
-    /** Returns what the annotations and the arguments of a call show. */
+    /** Returns the idempotency that the annotations and the arguments of a call show. */
     public static Idempotency ofCall(Method method, List<@Nullable Object> arguments) {
         Idempotency found = ofAnnotations(method);
         for (Object each : arguments) {
@@ -90,8 +90,9 @@ public final class RequestMethods {
     }
 
     /**
-     * Returns what the annotations of a method show. On a method with code, such as that of a controller, they describe
-     * the request that it serves, so they cannot prove that the requests which it sends are idempotent.
+     * Returns the idempotency that the annotations of a method show. On a method with a body, such as a controller
+     * method, the annotations describe the request that the method serves. They therefore cannot prove that the
+     * requests it sends are idempotent.
      */
     static Idempotency ofAnnotations(Method method) {
         Idempotency found = NO_REQUEST;
@@ -136,7 +137,7 @@ public final class RequestMethods {
         return found;
     }
 
-    /** Returns what the calls of libraries, and the fields that some code reads, show. */
+    /** Returns the idempotency that some code shows through its library calls and the fields that it reads. */
     static Idempotency ofUses(Collection<Use> uses) {
         Idempotency found = NO_REQUEST;
         boolean needsConstant = false;

@@ -33,11 +33,12 @@ record Amount(long value, ChronoUnit unit) {
     }
 
     /**
-     * Converts all durations that share a unit attribute, to a finer unit if one of them needs it.
+     * Converts all durations that share a unit attribute to one unit, which is finer than the current unit if one of
+     * the durations needs that.
      *
      * @param set the durations that are configured
      * @param written reads any other duration, in the current unit
-     * @return the attributes to change, with the unit if that changes
+     * @return the attributes to change, including the unit attribute if it changes
      */
     static Map<String, Object> inOneUnit(
             Class<? extends Annotation> type,

@@ -33,7 +33,7 @@ final class ClassPathFiles {
     /**
      * Creates an empty cache.
      *
-     * @param events receives that a file is unreadable and skipped, or that its encoding was guessed
+     * @param events receives an event if a file is unreadable and skipped, or if its encoding was guessed
      */
     ClassPathFiles(Consumer<? super ConfigurationEvent> events) {
         this.events = events;
@@ -103,7 +103,7 @@ final class ClassPathFiles {
         String name = place.getProtocol().equals("file") ? place.getPath() : place.toExternalForm();
         try {
             URLConnection connection = place.openConnection();
-            // The cache keeps a jar open after it has been replaced.
+            // The URL cache would keep a jar open after the jar has been replaced.
             connection.setUseCaches(false);
             try (InputStream in = connection.getInputStream()) {
                 PropertiesFile file = PropertiesFile.read(name, in.readAllBytes());

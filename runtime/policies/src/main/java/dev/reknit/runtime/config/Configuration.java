@@ -38,7 +38,7 @@ public final class Configuration {
     private final Consumer<? super Change> listener;
     private final Reports reports = new Reports();
 
-    /** Events about the sources, which are published once their locks are released. */
+    /** Events about the sources, which are published once the locks of the sources are released. */
     private final Queue<Event> unreadable = new ConcurrentLinkedQueue<>();
 
     /** Held during a change and its notification, so that the listener receives changes in order. */
@@ -98,7 +98,7 @@ public final class Configuration {
     }
 
     /**
-     * Begins to poll the file now, unless that has begun or no scheduler was {@linkplain #watchedBy set}.
+     * Starts polling the file now, unless polling has already started or no scheduler was {@linkplain #watchedBy set}.
      *
      * @hidden Internal; not part of the API.
      */
@@ -121,7 +121,7 @@ public final class Configuration {
     }
 
     /**
-     * Whether nothing at all is configured for classes of a loader.
+     * Returns whether nothing at all is configured for the classes of a loader.
      *
      * @hidden Internal; not part of the API.
      */
@@ -175,10 +175,10 @@ public final class Configuration {
     }
 
     /**
-     * Returns the settings of something with a name, such as a store, by property. Keys with the prefix and an unknown
+     * Returns the settings of a named component, such as a store, by property. Keys with the prefix and an unknown
      * property are reported.
      *
-     * @param prefix up to the last dot, such as {@code reknit.store.default.}
+     * @param prefix the key up to the last dot, such as {@code reknit.store.default.}
      * @param words the known properties
      * @param loader the loader whose class path is read too; null for none
      * @hidden Internal; not part of the API.
@@ -203,7 +203,8 @@ public final class Configuration {
     }
 
     /**
-     * Returns the configured types of stores, by name. A name that only an environment variable has is in lower case.
+     * Returns the configured types of stores, by name. A name that occurs only in an environment variable is returned
+     * in lower case.
      *
      * @hidden Internal; not part of the API.
      */
@@ -302,7 +303,8 @@ public final class Configuration {
     }
 
     /**
-     * Runs a change that removes the settings of a closed application. Its methods are not reported for lacking them.
+     * Runs a change that removes the settings of a closed application. The application's methods are not reported for
+     * lacking those settings.
      *
      * @hidden Internal; not part of the API.
      */
@@ -350,7 +352,9 @@ public final class Configuration {
         change(sources::reload);
     }
 
-    /** Reloads the file in the working directory if it has changed, and is the same as at the previous poll. */
+    /**
+     * Reloads the file in the working directory if it has changed since it was read, but not since the previous poll.
+     */
     void poll() {
         change(sources::poll);
     }
@@ -418,7 +422,7 @@ public final class Configuration {
             } catch (IllegalArgumentException withoutEffect) {
                 unmatched(type.getClassLoader(), each.key(), each + ": " + withoutEffect.getMessage());
             } catch (LinkageError cannotBeLookedAt) {
-                // The class refers to a missing one. That is reported when the plan of its method is built.
+                // The class refers to a missing class. That error is reported when the plan of its method is built.
                 continue;
             }
         }

@@ -71,7 +71,9 @@ public final class Durations {
         return BigDecimal.valueOf(duration.getSeconds()).movePointRight(9).add(BigDecimal.valueOf(duration.getNano()));
     }
 
-    /** Converts nanoseconds to units, with enough digits to show that an endless fraction is not whole. */
+    /**
+     * Converts nanoseconds to units, with enough digits to show that a non-terminating fraction is not a whole number.
+     */
     private static BigDecimal units(BigDecimal nanos, ChronoUnit unit) {
         BigDecimal[] parts = nanos.divideAndRemainder(nanos(unit.getDuration()));
         return parts[1].signum() == 0 ? parts[0] : parts[0].add(new BigDecimal("0.5"));

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @hidden Internal; not part of the API.
  */
 public record Key(String type, String method, String parameters, String policy, String attribute) {
-    /** Switches one policy on or off, or all those of a method, a class or the application. */
+    /** The attribute that switches on or off one policy, or all policies of a method, a class or the application. */
     public static final String ENABLED = "enabled";
 
     /** The policies of a method, outermost first. */
@@ -134,7 +134,10 @@ public record Key(String type, String method, String parameters, String policy, 
                 : new Key(type, method.substring(0, open), method.substring(open), policy, attribute);
     }
 
-    /** Returns whether the name before one of {@link #WHOLE} is a class or method, rather than a misspelled policy. */
+    /**
+     * Returns whether the name that precedes one of the {@link #WHOLE} attributes is a class or method, rather than a
+     * misspelled policy.
+     */
     private static boolean isPlace(String name, String type, Policies policies) {
         return !type.isEmpty()
                 || name.indexOf('.') >= 0

@@ -24,9 +24,9 @@ public final class Numerals {
     }
 
     /**
-     * Rejects an integer with a point before three digits, which may be a thousands separator.
+     * Rejects an integer with a point before three digits, since the point may be a thousands separator.
      *
-     * @throws DoubtfulValueException if the text is one
+     * @throws DoubtfulValueException if the text is such a number
      */
     static void refuseThousands(String text) {
         Matcher thousands = THOUSANDS.matcher(text);
@@ -42,7 +42,7 @@ public final class Numerals {
         }
     }
 
-    /** Suggests how to write a localized number; empty if the text is none. */
+    /** Suggests how to write a localized number; empty if the text is not a localized number. */
     public static String meant(String text) {
         Matcher groups = GROUPS.matcher(text);
         if (groups.matches()) {

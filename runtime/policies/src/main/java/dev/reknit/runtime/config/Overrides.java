@@ -64,7 +64,8 @@ public final class Overrides {
      * Creates an instance that reports shadowed settings.
      *
      * @param target the name by which keys address the method
-     * @param beaten receives a shadowed setting, and the more specific one from a weaker source that wins over it
+     * @param beaten receives a shadowed setting, and the more specific setting from a lower-priority source that
+     *     shadows it
      */
     Overrides(
             Settings settings,
@@ -162,7 +163,10 @@ public final class Overrides {
                         .anyMatch(keys -> settings.find(keys.subList(0, keys.size() - 1)) != null);
     }
 
-    /** Returns an annotation that only the configuration gives; null if it sets no attribute. */
+    /**
+     * Returns an annotation that exists only in the configuration, not in the code; null if the configuration sets none
+     * of its attributes.
+     */
     public <A extends Annotation> @Nullable A unwritten(Class<A> type) {
         if (settings.isEmpty()) {
             return null;
@@ -287,7 +291,10 @@ public final class Overrides {
         return found;
     }
 
-    /** The JDK's timeout in a list also stands for that of {@code @Timeout}, as in settings from other libraries. */
+    /**
+     * In a list of exceptions, the JDK's timeout exception also matches the exception of {@code @Timeout}, as settings
+     * written for other libraries expect.
+     */
     private static Object array(Method attribute, List<?> configured) {
         List<Object> elements = new ArrayList<>(configured);
         if (elements.contains(java.util.concurrent.TimeoutException.class)

@@ -35,7 +35,7 @@ public final class Policies {
     public enum On {
         /** The method. */
         METHOD,
-        /** A class or an interface, and so for its methods. */
+        /** A class or an interface, whose annotation applies to its methods. */
         CLASS
     }
 
@@ -46,7 +46,7 @@ public final class Policies {
         }
     }
 
-    /** The policies of some annotations. */
+    /** Returns the policies of the given annotations. */
     public static Policies of(Collection<? extends Class<? extends Annotation>> annotations) {
         return of(
                 annotations,
@@ -86,7 +86,7 @@ public final class Policies {
         return byName.keySet();
     }
 
-    /** The attribute that a key sets; none where the key is about no attribute. */
+    /** Returns the attribute that a key sets; empty if the key does not refer to an attribute. */
     public Optional<Method> attribute(Key key) {
         return named(key.policy()).flatMap(type -> attribute(type, key.attribute()));
     }

@@ -21,7 +21,7 @@ public record Setting(String key, String value, String origin) {
     /** Formats the setting for a message, without a password or the secrets of a URL. */
     @Override
     public String toString() {
-        if (key.matches("(?i)reknit\\..*\\.[^.]*(pas+w|pass|pwd)[^.]*")) { // Misspelled keys too.
+        if (key.matches("(?i)reknit\\..*\\.[^.]*(pas+w|pass|pwd)[^.]*")) { // The pattern also matches misspelled keys.
             return key + " = \"***\" (" + origin + ")";
         }
         boolean mayBeUrl = key.startsWith("reknit.") || LocationKeys.hasPath(key);

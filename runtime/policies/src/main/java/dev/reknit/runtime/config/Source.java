@@ -26,7 +26,7 @@ interface Source {
     /** Returns whether any key begins with a prefix. */
     boolean hasPrefix(String prefix);
 
-    /** A source of settings; of several with one key the last wins. */
+    /** Returns a source with the given settings. If several settings have the same key, the last one wins. */
     static Source of(List<Setting> settings) {
         Map<String, Setting> byKey = new LinkedHashMap<>();
         for (Setting each : settings) {
@@ -35,11 +35,11 @@ interface Source {
         return new Keys(byKey);
     }
 
-    /** The system properties that look like keys. */
+    /** Returns a source with the system properties that look like keys. */
     static Source of(Properties properties, Supplier<Policies> policies) {
         List<Setting> found = new ArrayList<>();
         for (String each : properties.stringPropertyNames()) {
-            // Another thread may remove one meanwhile.
+            // Another thread may have removed the property meanwhile.
             String value = properties.getProperty(each);
             if (value != null && SourceProbe.mayBeKey(each) && Key.isLike(each, policies.get())) {
                 found.add(new Setting(each, value, "system property"));
@@ -48,7 +48,7 @@ interface Source {
         return of(found);
     }
 
-    /** The environment variables that could stand for keys. */
+    /** Returns a source with the environment variables that could represent keys. */
     static Variables of(Map<String, String> environment, Policies policies) {
         Map<String, String> found = new LinkedHashMap<>();
         for (Map.Entry<String, String> each : environment.entrySet()) {

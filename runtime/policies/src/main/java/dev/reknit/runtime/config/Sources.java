@@ -44,7 +44,7 @@ final class Sources {
         this.file = new WorkingFile(inputs.file(), events);
     }
 
-    /** Whether nothing is set for classes of a loader. */
+    /** Returns whether nothing is set for the classes of a loader. */
     boolean isEmpty(@Nullable ClassLoader loader) {
         return common().isEmpty() && classPath.of(loader).isEmpty();
     }
@@ -91,7 +91,7 @@ final class Sources {
         return now;
     }
 
-    /** Takes all sources as already read and empty; the class path only for the given loaders. */
+    /** Treats all sources as already read and empty. Class paths are treated this way only for the given loaders. */
     synchronized void assumeEmpty(Collection<ClassLoader> loaders) {
         common = Settings.of(List.of());
         loaders.forEach(classPath::assumeNone);
@@ -138,7 +138,7 @@ final class Sources {
         assemble();
     }
 
-    /** The value of each key by class loader; without environment variables, which do not change. */
+    /** Returns the value of each key, by class loader. Environment variables are omitted, since they do not change. */
     Map<ClassLoader, Map<String, String>> values(Set<ClassLoader> loaders) {
         Map<ClassLoader, Map<String, String>> values = new HashMap<>();
         for (ClassLoader each : loaders) {
@@ -155,7 +155,7 @@ final class Sources {
         return loaders;
     }
 
-    /** The keys whose values differ for any class loader. */
+    /** Returns the keys whose values differ for any class loader. */
     static Set<String> difference(
             Map<ClassLoader, Map<String, String>> before, Map<ClassLoader, Map<String, String>> after) {
         Set<String> changed = new TreeSet<>();

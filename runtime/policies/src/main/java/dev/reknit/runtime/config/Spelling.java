@@ -32,8 +32,9 @@ public final class Spelling {
     }
 
     /**
-     * How many letters are inserted, deleted, replaced or swapped with a neighbour to get from one to the other, case
-     * ignored: the restricted Damerau-Levenshtein distance, in time and space O(n·m).
+     * Returns the number of letters that must be inserted, deleted, replaced or swapped with a neighbour to turn one
+     * text into the other, ignoring case. This is the restricted Damerau-Levenshtein distance, and takes O(n·m) time
+     * and space.
      */
     static int distance(String from, String to) {
         String a = from.toLowerCase(Locale.ROOT);

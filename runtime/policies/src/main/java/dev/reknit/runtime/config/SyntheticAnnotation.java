@@ -50,11 +50,11 @@ public final class SyntheticAnnotation implements InvocationHandler {
     }
 
     /**
-     * An annotation with some values, and its defaults for the others.
+     * Creates an annotation with the given values, and with defaults for the other attributes.
      *
-     * @param values by attribute; an array as such, a primitive boxed
-     * @throws IllegalArgumentException if there is no such attribute, its value has another type, or an attribute without
-     *     default has none
+     * @param values the values by attribute name; arrays are passed as arrays, and primitives are boxed
+     * @throws IllegalArgumentException if there is no such attribute, its value has another type, or an attribute
+     *     without a default has no value
      */
     public static <A extends Annotation> A of(Class<A> type, Map<String, ?> values) {
         Map<String, Object> all = new LinkedHashMap<>();
@@ -103,8 +103,9 @@ public final class SyntheticAnnotation implements InvocationHandler {
     }
 
     /**
-     * Returns the attributes that an annotation object shows to be set: those given to this class, and those that differ
-     * from their defaults. Reflection cannot distinguish a written default from an omitted one.
+     * Returns the attributes of an annotation that are known to be set explicitly: those that were passed to this
+     * class, and those that differ from their defaults. Reflection cannot distinguish a written default from an omitted
+     * one.
      */
     public static Set<String> explicit(Annotation annotation) {
         Set<String> names = new HashSet<>();

@@ -59,7 +59,7 @@ public record Target(List<String> types, String method, String parameters) {
         return keys;
     }
 
-    /** The keys that may switch a policy on or off, the one that wins first. */
+    /** Returns the keys that may switch a policy on or off, in order of precedence. */
     List<String> switches(String policy, String configuration) {
         String own = policy + "/" + Key.ENABLED;
         List<String> keys = new ArrayList<>();
@@ -79,13 +79,14 @@ public record Target(List<String> types, String method, String parameters) {
         }
         keys.add(Defaults.PREFIX + own);
         if (Policies.isQualifier(policy)) {
-            // A policy that is enabled as an exception to a general switch still needs them.
+            // Qualifiers ignore general switches: a policy that is enabled as an exception to such a switch still needs
+            // its qualifiers.
             keys.removeIf(each -> !each.endsWith(own));
         }
         return keys;
     }
 
-    /** The keys that may set the order, the one that wins first. */
+    /** Returns the keys that may set the order of the policies, in order of precedence. */
     List<String> orders(String configuration) {
         List<String> keys = new ArrayList<>();
         ofMethod(Key.ORDER, keys);

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds durations that no attempt can reach, because the method's {@link dev.reknit.Timeout} ends it first. Each value
- * is valid by itself, but one of the policies never acts. The runtime applies this check to configured annotations, and
- * the weaver to class files.
+ * Finds durations that no attempt can reach, because the method's {@link dev.reknit.Timeout} ends the attempt first.
+ * Each value is valid by itself, but one of the policies never acts. The runtime applies this check to configured
+ * annotations, and the weaver to class files.
  *
  * @hidden Internal; not part of the API.
  */
@@ -24,22 +24,22 @@ public final class UnreachedDurations {
 
     /** The attribute values of a policy. */
     public interface Values {
-        /** The simple name of the annotation. */
+        /** Returns the simple name of the annotation. */
         String name();
 
-        /** A whole number. */
+        /** Returns the value of an integer attribute. */
         long number(String attribute);
 
-        /** A floating point number. */
+        /** Returns the value of a floating-point attribute. */
         double real(String attribute);
 
-        /** A unit. */
+        /** Returns the value of a unit attribute. */
         ChronoUnit unit(String attribute);
 
         /** Returns whether a pair of included and excluded failure lists selects timeouts. */
         boolean isForTimeouts(String on, String except);
 
-        /** A duration in nanoseconds. */
+        /** Returns a duration in nanoseconds, given the names of its amount and unit attributes. */
         private long nanos(String amount, String unit) {
             return Nanos.of(number(amount), unit(unit));
         }

@@ -47,7 +47,7 @@ public final class Values {
         Object find(String name, Class<?> bound);
     }
 
-    /** Whether values of an attribute's type can be written as text. */
+    /** Returns whether values of an attribute's type can be written as text. */
     static boolean canParse(Method attribute) {
         Class<?> type = attribute.getReturnType();
         Class<?> element = type.isArray() ? type.getComponentType() : type;
@@ -83,12 +83,12 @@ public final class Values {
 
     /**
      * Parses the settings that override attributes of one annotation. If a duration is not a whole number of its unit,
-     * that unit becomes finer, and the other durations in it are converted.
+     * a finer unit is chosen, and the other durations that share the unit are converted.
      *
      * @param settings by attribute
      * @param amounts reads a duration of the annotation
      * @param units reads a unit of the annotation
-     * @param refused receives each attribute whose setting cannot be parsed; it is left out of the result
+     * @param refused receives each attribute whose setting cannot be parsed; that attribute is left out of the result
      * @return the values to change, by attribute
      */
     public static Map<String, Object> parseAll(
@@ -137,9 +137,9 @@ public final class Values {
     }
 
     /**
-     * A whole number.
+     * Parses a whole number.
      *
-     * @throws SettingException if the text is none, or it is not in the range
+     * @throws SettingException if the text is not a whole number, or the number is out of range
      */
     public static int number(Setting setting, int least, int most) {
         try {
@@ -154,9 +154,9 @@ public final class Values {
     }
 
     /**
-     * A duration with a unit.
+     * Parses a duration with a unit.
      *
-     * @throws SettingException if the text is none
+     * @throws SettingException if the text is not a duration
      */
     public static Duration duration(Setting setting) {
         try {
@@ -167,9 +167,9 @@ public final class Values {
     }
 
     /**
-     * One of the constants of a type, in any case.
+     * Parses a constant of an enum type, ignoring case.
      *
-     * @throws SettingException if the text is none
+     * @throws SettingException if the text names no constant
      */
     public static <E extends Enum<E>> E choice(Setting setting, Class<E> type) {
         try {
@@ -266,7 +266,7 @@ public final class Values {
                 + (type == int.class ? " from " + Integer.MIN_VALUE + " to " + Integer.MAX_VALUE : " of 64 bits");
     }
 
-    /** The {@code T} of {@code Class<? extends T>}, or of an array of these. */
+    /** Returns the {@code T} of {@code Class<? extends T>}, or of an array of that type. */
     private static Class<?> bound(Type type) {
         Type of = type instanceof GenericArrayType array ? array.getGenericComponentType() : type;
         if (of instanceof ParameterizedType parameterized

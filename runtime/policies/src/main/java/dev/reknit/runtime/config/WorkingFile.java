@@ -47,8 +47,8 @@ final class WorkingFile {
     /**
      * Creates an instance without reading the file.
      *
-     * @param events receives that the file is unreadable, so that its previous settings remain, or that its encoding
-     *     was guessed
+     * @param events receives an event if the file is unreadable, so that its previous settings remain, or if its
+     *     encoding was guessed
      */
     WorkingFile(Path path, Consumer<? super ConfigurationEvent> events) {
         this.path = path;

@@ -22,7 +22,9 @@ public interface ContextCarrier {
         /** Installs the context on the current thread. */
         Restored restore();
 
-        /** Returns a task that runs another with context that can be bound only around a call, such as scoped values. */
+        /**
+         * Wraps a task so that it runs with the context that can be bound only around a call, such as scoped values.
+         */
         default Runnable wrap(Runnable task) {
             return task;
         }

@@ -147,7 +147,7 @@ public final class Contexts {
         return found;
     }
 
-    /** Adds the carriers that can be loaded; one may depend on a missing library. */
+    /** Adds the carriers that can be loaded. A carrier may fail to load because it depends on a missing library. */
     private static void addServices(@Nullable ClassLoader loader, List<ContextCarrier> found) {
         Providers<ContextCarrier> all = new Providers<>(ContextCarrier.class, loader);
         while (true) {

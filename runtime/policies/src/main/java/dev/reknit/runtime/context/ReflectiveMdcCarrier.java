@@ -26,7 +26,7 @@ final class ReflectiveMdcCarrier implements ContextCarrier {
         clear = lookup.findStatic(mdc, "clear", MethodType.methodType(void.class));
     }
 
-    /** Returns the carrier for a class loader; empty if that has no SLF4J, or one without an MDC. */
+    /** Returns the carrier for a class loader; empty if the loader has no SLF4J, or an SLF4J without an MDC. */
     static Optional<ContextCarrier> of(@Nullable ClassLoader loader) {
         try {
             Class<?> mdc = Class.forName(MDC, true, loader);

@@ -86,7 +86,9 @@ public abstract class ScopedValueCarrier implements ContextCarrier {
         }
     }
 
-    /** Passes on the exception of an attempt as the same object, also a checked one. */
+    /**
+     * Invokes a method handle, and rethrows the exception of an attempt unchanged, even if it is a checked exception.
+     */
     @SuppressWarnings("unchecked")
     private static <X extends Throwable> Object invoke(MethodHandle method, Object... arguments) throws X {
         try {

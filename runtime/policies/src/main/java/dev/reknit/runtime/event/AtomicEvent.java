@@ -37,9 +37,9 @@ public sealed interface AtomicEvent extends Event {
      * A store has resolved a transaction that a crash had left in doubt.
      *
      * @param store the store that was in doubt
-     * @param method that was called
-     * @param decides the store that has decided
-     * @param kept true if it committed, false if it rolled back
+     * @param method the method that was called
+     * @param decides the store that decided the outcome
+     * @param kept true if the transaction committed, false if it rolled back
      */
     record Settled(String store, String method, String decides, boolean kept) implements AtomicEvent {
         @Override

@@ -110,11 +110,11 @@ public sealed interface CheckpointEvent extends Event {
     }
 
     /**
-     * An unreadable checkpoint is skipped. Recovery uses an older one, or the whole journal, if either exists.
+     * An unreadable checkpoint is skipped. Recovery uses an older checkpoint, or the whole journal, if either exists.
      *
-     * @param snapshot its number
-     * @param damaged the number of the one that is damaged: itself, or one that it builds on
-     * @param failure what is wrong with that
+     * @param snapshot the number of the skipped checkpoint
+     * @param damaged the number of the damaged checkpoint: the skipped checkpoint itself, or one that it builds on
+     * @param failure what is wrong with the damaged checkpoint
      */
     record Damaged(String store, long snapshot, long damaged, Throwable failure) implements CheckpointEvent {
         @Override

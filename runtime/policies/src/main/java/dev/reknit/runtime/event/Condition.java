@@ -6,7 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event code that declares its fields, so that reporting it takes no record of its own. Implemented by enums.
+ * An event code that declares its fields, so that it can be reported without a record class of its own. Implemented by
+ * enums.
  *
  * @apiNote SPI, for authors of extensions.
  */
