@@ -1,4 +1,4 @@
-/** All that woven code calls, under the name that module descriptors know. */
+/** Everything that woven code calls, under the module name that applications' module descriptors use. */
 module dev.reknit.runtime {
     requires transitive dev.reknit.durable;
     requires static org.jspecify;

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The files of several compilers as one tree. */
+/** The output files of several compilers, merged into one tree. */
 final class MergedOutput {
     private final SortedMap<String, byte[]> files = new TreeMap<>();
 

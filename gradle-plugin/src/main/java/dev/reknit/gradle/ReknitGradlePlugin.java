@@ -82,7 +82,8 @@ public final class ReknitGradlePlugin implements Plugin<Project> {
 
     private static void configureInputs(Project project, SourceSet sources, WeaveTask task) {
         Configuration runtime = project.getConfigurations().getByName(sources.getRuntimeClasspathConfigurationName());
-        // The runtime class path comes first: for compiling, other projects offer classes without their resources.
+        // The runtime class path comes first, because on the compile class path other projects offer their classes
+        // without resources.
         task.getClasspath().from(runtime, (Callable<FileCollection>) sources::getCompileClasspath);
         task.getOtherProjects()
                 .from(runtime.getIncoming()
@@ -117,7 +118,7 @@ public final class ReknitGradlePlugin implements Plugin<Project> {
                 replace.run();
                 UnwovenKotlinClasses.excludeFromJar(project, sources);
                 UnwovenKotlinClasses.excludeFromClassPath(project, sources);
-                // A folder that is added later would silently stay unwoven.
+                // Forbid changes, because a folder that is added later would silently stay unwoven.
                 classes.disallowChanges();
             });
         });

@@ -14,8 +14,8 @@ import org.gradle.api.tasks.SourceSetContainer;
 import org.gradle.jvm.tasks.Jar;
 
 /**
- * Matches the output of Kotlin's compiler. Kotlin's plugin adds it, besides the source set's output, to the jar and to
- * the class paths of associated compilations.
+ * Matches the output of Kotlin's compiler. Kotlin's plugin adds this output to the jar and to the class paths of
+ * associated compilations, in addition to the source set's output.
  */
 final class UnwovenKotlinClasses implements Spec<FileTreeElement> {
     private final Provider<Directory> folder;

@@ -24,9 +24,7 @@ import org.apache.maven.project.MavenProject;
 import org.codehaus.plexus.util.xml.Xpp3Dom;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The parameters of both weaving goals, from which it sets up a {@link DirectoryPass}.
- */
+/** Holds the parameters of both weaving goals, and sets up a {@link DirectoryPass} from them. */
 abstract class AbstractWeaveMojo extends AbstractMojo {
     /** The project whose classes are woven. */
     @Parameter(defaultValue = "${project}", readonly = true, required = true)
@@ -94,7 +92,7 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
 
     abstract File classesDirectory();
 
-    /** Whether the goal weaves main classes. Only there is each rule expected to match something. */
+    /** Returns whether the goal weaves main classes. Each rule is expected to match something only in main classes. */
     abstract boolean isForMainClasses();
 
     /** Where woven classes go; null for in place. */
@@ -156,7 +154,10 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
         getLog().info(String.format(Locale.ROOT, "%s, %.1f s", result.summary(), (System.nanoTime() - start) / 1e9));
     }
 
-    /** Two executions that share their state but select different classes would undo each other's work. */
+    /**
+     * Rejects two executions that share their state but select different classes, because they would undo each other's
+     * work.
+     */
     private void claim(Path stateFile, WeaveOptions options) throws MojoFailureException {
         String selection =
                 "includes " + options.includes() + ", excludes " + options.excludes() + ", rules " + options.rules();

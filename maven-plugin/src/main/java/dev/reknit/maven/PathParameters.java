@@ -9,7 +9,9 @@ import java.util.List;
 import org.apache.maven.plugin.MojoExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** Parses file parameters. Maven has already put the project's folder before each, even before {@code ~} or a URL. */
+/**
+ * Parses file parameters. Maven has already prepended the project's folder to each value, even to {@code ~} or a URL.
+ */
 record PathParameters(File basedir) {
     /** Returns an absolute path. Maven passes null for a list element that is an undefined property. */
     Path path(String parameter, @Nullable File value) throws MojoExecutionException {

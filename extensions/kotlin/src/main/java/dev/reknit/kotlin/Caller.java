@@ -115,7 +115,7 @@ final class Caller {
         synchronized (this) {
             cause = cancellation;
             if (cause != null && (result != null || reported)) {
-                return new CompletableFuture<>(); // The pending cancellation of the call completes this stage.
+                return new CompletableFuture<>(); // The pending cancellation will complete the call.
             }
             running.add(attempt);
         }

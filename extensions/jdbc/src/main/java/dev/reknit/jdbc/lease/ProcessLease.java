@@ -214,7 +214,7 @@ public final class ProcessLease implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException unreachable) {
-            // The lease expires by itself.
+            // If the release fails, the lease expires by itself.
         }
     }
 }

@@ -154,7 +154,10 @@ final class Acquisition {
         });
     }
 
-    /** Gives up only on a holder that has proved to be alive, since the lease may be longer than the timeout. */
+    /**
+     * Waits for the holder. Gives up only if the holder has proved to be alive, because a dead holder's lease may last
+     * longer than the timeout.
+     */
     private void await(Leases.Row holder, boolean handsOver, String remedy) {
         holderIsAlive = holder.holder().isHere()
                 || (seen != null && seen.id() == holder.id() && (holderIsAlive || holder.expires() > seen.expires()));

@@ -201,7 +201,9 @@ final class OwnedObject implements FolderRows {
         if (row != null && row.id() == id && row.owner().equals(rows.self()) && row.version() == expected) {
             return row;
         }
-        database.dialect().checkPrimary(connection); // A standby may still catch up.
+        database.dialect()
+                .checkPrimary(
+                        connection); // Check this first, because a standby that lacks the writes may still catch up.
         if (row != null && row.id() == id && row.version() < version) {
             throw fail(
                     new IOException("the database has lost acknowledged writes, as after a failover to an asynchronous"

@@ -108,14 +108,17 @@ final class RowLocks implements AutoCloseable {
             if (joined != null && shared && ++wait.misses > 1) {
                 leaveSnapshot(wait.name);
             } else if (count == 0) {
-                own.rollBack(); // The owner may need the row.
+                own.rollBack(); // Roll back, because the owner may need the row.
             }
             store.share(subject);
             shared = true;
         }
     }
 
-    /** The row is newer than the snapshot of the application's transaction, which therefore cannot lock it. */
+    /**
+     * Handles a row that is newer than the snapshot of the application's transaction, which therefore cannot lock the
+     * row.
+     */
     private void leaveSnapshot(ObjectName name) {
         if (count > 0) {
             throw new LockTimeoutException(name.text() + " was created after the surrounding transaction began, and is"

@@ -146,7 +146,10 @@ final class RowTransaction implements VersionedStore.Transaction {
         }
     }
 
-    /** In MySQL, the application's transaction would read from its snapshot, which may be older than the locked row. */
+    /**
+     * Loads the files of a locked row. In MySQL, the application's transaction is not used, because it would read from
+     * its snapshot, which may be older than the locked row.
+     */
     private LoadedFiles load(RowVersion version) throws IOException {
         Joined outer = locks.joined();
         if (version.isBlank()) {
@@ -397,7 +400,9 @@ final class RowTransaction implements VersionedStore.Transaction {
         return true;
     }
 
-    /** A call that changes nothing leaves no row of a new object behind. */
+    /**
+     * Deletes the rows that have no state, so that a call that changes nothing leaves no row of a new object behind.
+     */
     private void deleteBlankRows() {
         Batch batch = new Batch();
         for (RowLocks.Locked each : blank) {

@@ -347,7 +347,10 @@ public final class JoinedTransaction extends DecidingTransaction {
         }
     }
 
-    /** Recovery waits for the decision row, so MySQL must not keep the session of a lost client for hours. */
+    /**
+     * Limits the idle time of a MySQL session that has a decision row. Recovery waits for that row, so MySQL must not
+     * keep the session of a lost client for hours.
+     */
     private void limitIdleTime(String assignments) throws SQLException {
         if (hasDecisionRow() && Dialect.of(connection) == Dialect.MYSQL) {
             onConnection(own -> Sql.run(own, "set " + assignments));

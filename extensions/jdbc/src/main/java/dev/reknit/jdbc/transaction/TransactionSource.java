@@ -130,7 +130,10 @@ public final class TransactionSource {
     private final class Transactions implements Deciders.Source {
         @Override
         public @Nullable OuterTransaction current() {
-            Coordinator manager = isRetired ? null : coordinator; // A successor may have wrapped the same manager.
+            Coordinator manager = isRetired
+                    ? null
+                    : coordinator; // A retired source ignores its manager, because a newer source may have wrapped the
+                                   // same manager.
             OuterTransaction managed = manager == null ? null : manager.current();
             if (managed != null) {
                 return managed;

@@ -275,7 +275,7 @@ public final class PostgresRunStore implements RunStore {
         });
     }
 
-    /** The subquery makes the time a constant, which an index can use. */
+    /** Returns the condition for a due run. The subquery makes the time a constant, which an index can use. */
     private String isDue() {
         return "due <= (select " + database.now() + ")";
     }

@@ -221,7 +221,7 @@ final class Execution {
             }
             position++;
             checkCancel(); // Check for cancellation first, so that a run that is blocked by an error can still be
-                           // compensated.
+            // compensated.
             if (failure != null) {
                 checkOutcome(failure);
                 checkProgrammingError(failure);
@@ -584,7 +584,7 @@ final class Execution {
 
     /**
      * Blocks a run whose code does not fit its history. The run stays blocked for as long as it has been blocked
-     * already, and is then replayed again by this or another version of the code.
+     * already, within a minimum and a maximum, and is then replayed again by this or another version of the code.
      */
     Halt misfit(String problem, @Nullable Throwable cause) {
         String reason = describe(Halt.MISFIT + problem, cause);
@@ -593,7 +593,10 @@ final class Execution {
         return halt(RunState.BLOCKED, now() + Math.min(delay, MAX_MISFIT_DELAY_MILLIS), reason, cause);
     }
 
-    /** The stored reason names only the class of the cause, whose message may hold application data. */
+    /**
+     * Returns the reason to store. It names only the class of the cause, because the cause's message may hold
+     * application data.
+     */
     private static String describe(String reason, @Nullable Throwable cause) {
         return (cause == null ? reason : reason + " (" + cause.getClass().getName() + ")").replace('\0', ' ');
     }

@@ -481,7 +481,10 @@ public final class FolderRunStore implements RunStore {
                     each.releaseRestored();
                 }
             }
-            forEach(this::enqueue); // A claim drops the queue entry of a run that it may not take.
+            forEach(
+                    this
+                            ::enqueue); // Queue the runs again, because a claim drops the queue entry of a run that is
+                                        // held back.
         }
         paused = value;
     }

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the runs of one store, and decides who owns them. Thread-safe.
  *
- * <p>Writes are durable on return. {@link #begin}, {@link #replace}, {@link #record} and {@link Inbox#send} instead join the thread's atomic call or
- * transaction, if there is one. An owner's write throws {@link FencedException} unless id and epoch still match.
+ * <p>Writes are durable on return. {@link #begin}, {@link #replace}, {@link #record} and {@link Inbox#send} instead
+ * join the thread's atomic call or transaction, if there is one. An owner's write throws {@link FencedException} unless
+ * id and epoch still match.
  *
  * @hidden Internal; not part of the API.
  */
@@ -22,7 +23,7 @@ public interface RunStore extends AutoCloseable {
     /** Inserts a run, which this process owns if it is RUNNING. If name and key exist, returns that run instead. */
     StoredRun begin(StoredRun run, StoredRecord start);
 
-    /** Like {@link #begin}, but first deletes the ended run that has the key, unless it has changed. */
+    /** Like {@link #begin}, but first deletes the ended run that has the key, unless that run has changed. */
     default StoredRun replace(StoredRun ended, StoredRun run, StoredRecord start) {
         delete(ended);
         return begin(run, start);
@@ -55,15 +56,19 @@ public interface RunStore extends AutoCloseable {
     void release(StoredRun run, RunState state, long due, String reason, @Nullable StoredRecord last);
 
     /**
-     * Takes active, due runs that have no live owner; none while paused. Raises their epoch and claims, and turns
-     * WAITING into RUNNING.
+     * Claims active, due runs that have no live owner; claims nothing while the store is paused. Raises their epoch and
+     * their count of claims, and turns WAITING into RUNNING.
      *
      * @param workflows values of {@link StoredRun#workflow}
-     * @param oneSuspect whether one of the runs may be {@linkplain StoredRun#isSuspect suspect}; otherwise none is
+     * @param oneSuspect whether one of the runs may be {@linkplain StoredRun#isSuspect suspect}; if false, no suspect
+     *     run is claimed
      */
     List<StoredRun> claim(Set<String> workflows, int limit, boolean oneSuspect);
 
-    /** Takes one run under the same conditions; null if they do not hold. */
+    /**
+     * Claims the given run if it is active, due and without a live owner, and the store is not paused; otherwise
+     * returns null.
+     */
     @Nullable
     StoredRun claim(String name, String key);
 
@@ -101,10 +106,12 @@ public interface RunStore extends AutoCloseable {
     /** Deletes some ended runs that are due, each atomically with its records, and returns their number. */
     int purge(int limit);
 
-    /** Durably stops or allows claims by all processes. Allowing them also releases the runs that a restore holds back. */
+    /**
+     * Durably stops or allows claims by all processes. Allowing them also releases the runs that a restore holds back.
+     */
     void setPaused(boolean paused);
 
-    /** Returns whether claims are stopped, of all runs or of those that a restore holds back. */
+    /** Returns whether claims are stopped, either for all runs or for the runs that a restore holds back. */
     boolean isPaused();
 
     /** Gives up all runs that this process still owns. */
@@ -115,18 +122,21 @@ public interface RunStore extends AutoCloseable {
     record Count(String name, int version, RunState state, long runs, long oldestDue) {}
 
     /**
-     * The messages for each name and key. Receiving changes nothing here: a message counts as received once the history
-     * of its run has it. Messages are deleted with their run.
+     * The messages for each name and key. Receiving does not change the inbox: a message counts as received once it is
+     * recorded in the history of its run. Messages are deleted with their run.
      */
     interface Inbox {
         /** Stores a message unless its id exists. */
         Delivery send(Message message);
 
-        /** Returns the first message of a topic that was sent by a time, except those with the given ids; or null. */
+        /**
+         * Returns the first message of a topic that was sent no later than the given time, skipping the messages with
+         * the given ids; null if there is none.
+         */
         @Nullable
         Message next(StoredRun run, String topic, long sentBy, Set<UUID> received);
 
-        /** Makes the runs due that wait for a message which has arrived. Returns whether any may have become due. */
+        /** Marks as due each run whose awaited message has arrived. Returns whether any run may have become due. */
         boolean wakeReceivers();
 
         /** Deletes some expired messages whose key has no run, and returns how many it has examined. */

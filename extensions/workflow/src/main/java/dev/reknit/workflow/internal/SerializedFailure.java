@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads an exception by Java serialization, the only access to the private state of the JDK's exceptions that
- * needs no guessing. Fields that are not serializable are encoded like the results of steps.
+ * Writes and reads an exception by Java serialization, the only access to the private state of the JDK's exceptions
+ * that needs no guessing. Fields that are not serializable are encoded like the results of steps.
  *
  * <p>Reading is filtered: apart from exceptions and the JDK's base classes, no class may read itself from the stream.
  * The bytes begin with the classes that declare no {@code serialVersionUID}, so that editing them breaks no record.
@@ -43,7 +43,10 @@ final class SerializedFailure {
 
     private SerializedFailure() {}
 
-    /** The value of a transient field that is part of an exception's message. These follow the exception. */
+    /**
+     * The value of a transient field that is part of an exception's message. These values are written after the
+     * exception.
+     */
     private record MessagePart(Object owner, String field, String text) implements Serializable {
         void restore() throws IllegalAccessException {
             for (Field each : transientStrings(owner.getClass())) {
@@ -158,7 +161,10 @@ final class SerializedFailure {
                         .noneMatch(each -> each.getName().equals("readObject"));
     }
 
-    /** The agent puts Reknit on the boot class path, so the class loader does not decide it. */
+    /**
+     * Returns whether a class belongs to the JDK. Checks the module instead of the class loader, because the agent puts
+     * Reknit on the boot class path.
+     */
     private static boolean isPlatform(Class<?> type) {
         String module = Objects.toString(type.getModule().getName(), "");
         return module.startsWith("java.") || module.startsWith("jdk.");
@@ -210,7 +216,10 @@ final class SerializedFailure {
             }
         }
 
-        /** Other transient fields may hold secrets, but the message is recorded anyway. */
+        /**
+         * Saves only the transient fields that appear in the message, which is recorded anyway. Other transient fields
+         * may hold secrets.
+         */
         private Object withMessageParts(Object owner) throws IOException {
             try {
                 for (Field each : transientStrings(owner.getClass())) {
@@ -225,7 +234,10 @@ final class SerializedFailure {
             }
         }
 
-        /** The JVM derives the message from the failed instruction, which is not serialized. */
+        /**
+         * Returns a copy with an explicit message. The JVM derives the original message from the failed instruction,
+         * which is not serialized.
+         */
         private static Throwable withFixedMessage(NullPointerException failure) {
             Throwable copy = new NullPointerException(failure.getMessage()).initCause(failure.getCause());
             copy.setStackTrace(failure.getStackTrace());

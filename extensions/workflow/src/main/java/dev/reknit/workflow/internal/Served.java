@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One version of a workflow with its receiver. Begins and executes its runs. Thread-safe. */
 final class Served {
-    /** A start has the seed, the arguments, and a mark that its run records the clock. In a733de17 it had no mark. */
+    /**
+     * The number of parts of a start record: the seed, the arguments, and a mark that the run records the clock.
+     * Release a733de17 wrote no mark.
+     */
     static final int START_PARTS = 3;
 
     private static final Duration CANCELLATION_WAIT = Duration.ofSeconds(10);
@@ -31,7 +34,7 @@ final class Served {
     volatile boolean resumed;
     volatile boolean closed;
 
-    /** Whether this code has been tried on the runs that other code blocked. */
+    /** Whether this code has been tried on the runs that were blocked under another version of the code. */
     volatile boolean triedBlocked;
 
     private final Object generation = Host.generation();
@@ -46,7 +49,7 @@ final class Served {
         keepFailed = Operation.retentionMillis(operation.workflow().keepFailed(), "keepFailed");
     }
 
-    /** Returns whether this process executes its runs in the background. */
+    /** Returns whether this process executes the runs of this workflow in the background. */
     boolean isClaiming() {
         return engine.settings.executes() && resumed && !isStopping();
     }
@@ -55,12 +58,14 @@ final class Served {
         return closed || Host.hasStopped(receiver, generation) || ExitHook.isExiting();
     }
 
-    /** Begins a run or finds the one with its key. For a direct call, executes a new one on this thread. */
+    /**
+     * Begins a run, or finds the existing run with the same key. For a direct call, executes a new run on this thread.
+     */
     RunHandle begin(@Nullable Object[] arguments, boolean direct) {
         boolean execute = direct && engine.settings.executes();
         String key = operation.key(arguments);
         byte[] payload = operation.values.encode(new Object[] {WorkflowBody.newSeed(), arguments, true});
-        Object[] copy = arguments(payload); // Fails before anything is stored if they cannot be read back.
+        Object[] copy = arguments(payload); // Fails before anything is stored if the arguments cannot be read back.
         long now = engine.store.now();
         StoredRecord start = new StoredRecord(0, 0, StoredRecord.Kind.START, "", now, 0, "", payload);
         int claims = execute ? 1 : 0;
@@ -102,7 +107,7 @@ final class Served {
                 continue;
             }
             StoredRecord earlier = engine.store.start(run);
-            if (earlier != null) { // Otherwise it was purged just now.
+            if (earlier != null) { // If the record is null, the run was purged just now.
                 if (Fingerprint.ofDecoded(arguments(earlier.payload()), operation.values)
                         != Fingerprint.ofDecoded(copy, operation.values)) {
                     throw new RefusedCallException("The run " + key + " of " + run.name()
@@ -118,7 +123,10 @@ final class Served {
         }
     }
 
-    /** An abandoned run keeps its key, because its steps have not been compensated. */
+    /**
+     * Returns whether a new run may take the key of this run. An abandoned run keeps its key, because its steps have
+     * not been compensated.
+     */
     private boolean freesKey(StoredRun run) {
         return switch (run.state()) {
             case CANCELLED -> !run.reason().equals(Operations.ABANDONED);
@@ -127,7 +135,10 @@ final class Served {
         };
     }
 
-    /** The steps of a new run must not overtake the compensation of the old one. */
+    /**
+     * Waits for the end of a cancelled run, because the steps of a new run must not overtake the compensation of the
+     * old run.
+     */
     private void awaitEnd(StoredRun run) {
         try {
             new RunHandle(this, run, null).await(CANCELLATION_WAIT);
@@ -146,7 +157,7 @@ final class Served {
     Delivery send(String key, String topic, Object payload, String id) {
         Values values = operation.valuesOf(payload.getClass());
         byte[] bytes = values.encode(payload);
-        values.decode(bytes, 0); // Fails before anything is stored if it cannot be read back.
+        values.decode(bytes, 0); // Fails before anything is stored if the payload cannot be read back.
         long now = engine.store.now();
         String name = operation.name();
         Delivery delivery = engine.store

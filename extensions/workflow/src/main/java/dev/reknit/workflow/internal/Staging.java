@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back the new runs and messages of a transaction in a folder store until it commits. Until then, it locks only
- * their keys and ids. Shards are locked last and in ascending order, so an open transaction delays no other run, and two transactions
- * cannot deadlock over shards. Thread-safe.
+ * Holds back the new runs and messages of a transaction in a folder store until the transaction commits. Until then,
+ * the transaction locks only their keys and ids. Shards are locked last and in ascending order, so an open transaction
+ * delays no other run, and two transactions cannot deadlock over shards. Thread-safe.
  */
 final class Staging {
     private final Map<String, StagingSlot> slots = new ConcurrentHashMap<>();
@@ -94,7 +94,10 @@ final class Staging {
         return start != null && start.replaced() != null;
     }
 
-    /** Inserts this thread's runs and messages of a shard and of all lower ones. A transaction calls it before it locks that shard. */
+    /**
+     * Inserts this thread's runs and messages of the given shard and of all lower shards. A transaction calls this
+     * method before it locks the given shard.
+     */
     void insertUpTo(int shard) {
         AtomicUnit transaction = AtomicUnit.current();
         List<StagingSlot> staged = transaction == null ? null : byTransaction.get(transaction);

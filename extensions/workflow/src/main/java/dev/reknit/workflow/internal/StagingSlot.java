@@ -5,7 +5,10 @@ import dev.reknit.Checkpointed;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The lock of a run's key or a message's id, and what the lock's transaction has staged under it. A rollback empties it. */
+/**
+ * The lock of a run's key or a message's id, together with the run or message that the locking transaction has staged.
+ * A rollback empties the slot.
+ */
 final class StagingSlot {
     final int shard;
 
@@ -27,7 +30,10 @@ final class StagingSlot {
         this.shard = shard;
     }
 
-    /** Locks it until the surrounding transaction ends, or else for the work. */
+    /**
+     * Runs work with this slot locked. The lock is held until the surrounding transaction ends or, without a
+     * transaction, until the work ends.
+     */
     @Atomic
     <T> T locked(Supplier<T> work) {
         return work.get();

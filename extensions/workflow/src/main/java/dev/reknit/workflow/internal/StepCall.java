@@ -32,7 +32,9 @@ final class StepCall implements DurableAttempts {
     private final int position;
     private final @Nullable Method undo;
 
-    /** Orders atomic attempts, which a timeout or hedge may run on other threads, and the outcome. */
+    /**
+     * Serializes the recording of the outcome with atomic attempts, which a timeout or hedge may run on other threads.
+     */
     private final ReentrantLock lock = new ReentrantLock();
 
     private volatile @Nullable StoredRecord outcome;
@@ -114,7 +116,10 @@ final class StepCall implements DurableAttempts {
         return true;
     }
 
-    /** Returns whether an operator has retried a step whose result was not saved. An atomic one has committed. */
+    /**
+     * Returns whether an operator has retried a step whose result was not saved. An atomic step is not repeated,
+     * because it has committed.
+     */
     private boolean isRepeated() {
         return execution.continuesAt(position)
                 || (execution.isLive() && execution.isRetried() && !execution.isCancelled() && !operation.atomic);

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The atomic call in which a step commits together with its record. */
 final class StepUnit {
-    /** A rollback resets it, even one that throws nothing. */
+    /** Whether the call has committed. A rollback resets this field, even if the rollback throws no exception. */
     private boolean committed;
 
     @Atomic

@@ -44,7 +44,7 @@ public record StoredRecord(
         MESSAGE,
         /** No message was sent in time. */
         TIMEOUT,
-        /** The run was blocked, for the reason that is its name. A replay skips it. */
+        /** The run was blocked; the record's name is the reason. A replay skips this record. */
         BLOCK
     }
 }

@@ -34,7 +34,7 @@ public record StoredRun(
     /** The reason of a run that waits for its next attempt. */
     public static final String RETRYING = "failed attempt";
 
-    /** The reason of a run that waits for a message is this, followed by the name of the message. */
+    /** The prefix of the reason of a run that waits for a message. The name of the message follows it. */
     public static final String RECEIVING = "message ";
 
     /** Returns whether enough of its owners have died without progress to suspect the run itself. */
@@ -47,7 +47,7 @@ public record StoredRun(
         return name + "#" + version;
     }
 
-    /** Returns whether it is neither blocked nor ended. */
+    /** Returns whether this run is neither blocked nor ended. */
     public boolean isActive() {
         return state != RunState.BLOCKED && !state.hasEnded();
     }

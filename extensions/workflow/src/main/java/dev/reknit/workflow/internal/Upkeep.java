@@ -78,7 +78,10 @@ final class Upkeep {
         nextCount = now + INTERVAL_MILLIS;
     }
 
-    /** Reports all unfinished runs at the start, and later ones only if no other process takes them. */
+    /**
+     * Reports the unfinished runs of a workflow that is not served. All such runs are reported at startup; later they
+     * are reported only if no other process claims them.
+     */
     private void checkUnserved(Count count, List<Count> all, boolean started) {
         boolean late =
                 !starting.get() && count.state() != RunState.BLOCKED && store.now() - count.oldestDue() > LATE_MILLIS;

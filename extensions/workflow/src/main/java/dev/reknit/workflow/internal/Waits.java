@@ -39,7 +39,8 @@ final class Waits {
         if (execution.isLive()) {
             await(due, "", Workflows.class, "sleep");
         }
-        // Once the sleep is over, the next step may have begun. It handles the cancellation, so that it is undone.
+        // Once the sleep is over, the next step may have begun. That step handles the cancellation, so that the step is
+        // compensated.
         if (!execution.isLive() || execution.now() < due) {
             execution.checkCancel();
         }
@@ -68,7 +69,9 @@ final class Waits {
             byte[] payload = message == null ? new byte[0] : withId(message);
             record = execution.record(position, message == null ? Kind.TIMEOUT : Kind.MESSAGE, name, 0, null, payload);
             if (message != null) {
-                Object unused = decode(record, type, values); // Blocks before a message of another type is consumed.
+                Object unused = decode(
+                        record, type,
+                        values); // If the message has another type, this blocks the run before the message is consumed.
             }
             execution.append(record);
         }
@@ -111,7 +114,8 @@ final class Waits {
         String name = StoredRun.RECEIVING + topic;
         for (boolean recorded = begun; ; recorded = true) {
             execution.checkCancel();
-            boolean expired = execution.now() >= due; // Before the read, so that no message in time is missed.
+            boolean expired = execution.now()
+                    >= due; // Check the time before reading, so that no message that arrived in time is missed.
             Message message = next(topic, beginsNow && !recorded ? Long.MAX_VALUE : due);
             if (message != null || expired) {
                 return message;
@@ -146,9 +150,10 @@ final class Waits {
     }
 
     /**
-     * Returns when a time has come or the run is cancelled. Halts instead if the wait is long and that is safe.
+     * Returns when the due time has come or the run is cancelled. Halts instead if the wait is long and halting is
+     * safe.
      *
-     * @param reason of the waiting run
+     * @param reason the reason to store for the waiting run
      * @param called the method of the owner that the body has called
      */
     void await(long due, String reason, Class<?> owner, String called) {

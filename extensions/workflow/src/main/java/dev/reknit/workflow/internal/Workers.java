@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The threads that execute the runs of one workflow in the background, so that no workflow can starve another. New runs
- * begin while fewer than its limit are active. Unless the workflow has chosen that limit, a run that waits on its thread
- * is not active. It continues without a free slot, because it may hold a lock that the active runs need. Thread-safe.
+ * begin while the number of active runs is below the workflow's limit. A run that waits on its thread does not count as
+ * active, unless the workflow has set the limit itself. After its wait, such a run continues even if no slot is free,
+ * because it may hold a lock that the active runs need. Thread-safe.
  */
 final class Workers {
     /** Any further waiting run keeps its slot, which bounds the number of threads. */
@@ -19,7 +20,7 @@ final class Workers {
     /** The pool in which this thread has a slot. */
     private static final ThreadLocal<@Nullable Workers> CURRENT = new ThreadLocal<>();
 
-    /** Whether runs may be due, so that each free slot is worth a claim. */
+    /** Whether runs may be due, so that a claim should be attempted for each free slot. */
     final AtomicBoolean wanted = new AtomicBoolean();
 
     private final ThreadPoolExecutor threads;
@@ -81,7 +82,10 @@ final class Workers {
         }
     }
 
-    /** Lends the slot of this thread, if it has one. */
+    /**
+     * Begins a wait. If this thread has a slot, the slot is freed for the duration of the wait, unless waiting runs
+     * count against the limit or too many runs are waiting.
+     */
     static Wait beginWait() {
         Workers pool = CURRENT.get();
         if (pool == null || !pool.lendSlot()) {

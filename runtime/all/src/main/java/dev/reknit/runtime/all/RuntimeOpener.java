@@ -2,7 +2,7 @@ package dev.reknit.runtime.all;
 
 import dev.reknit.runtime.PackageOpener;
 
-/** Passes on what is open to the module {@code dev.reknit.runtime}. */
+/** Opens to other modules the packages that an application has opened to the module {@code dev.reknit.runtime}. */
 public final class RuntimeOpener implements PackageOpener {
     /** For {@link java.util.ServiceLoader}. */
     public RuntimeOpener() {}

@@ -42,8 +42,8 @@ final class BackupFolder extends ReadFolder {
     }
 
     /**
-     * Saves downloads: a chunk in a pack up to the given one is taken from the store's own file, if the bytes there
-     * have the chunk's hash. The content stays exactly that of the backup.
+     * Saves downloads by reading from the store's own files. A chunk in a pack up to {@code lastPack} is read from the
+     * store if the bytes there have the chunk's hash, so the content is exactly that of the backup.
      */
     BackupFolder preferring(Folder store, long lastPack) {
         original = store;

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Accounts for the numbers of backups with empty marker files. Each finished backup has one, so that the loss of its
- * manifest is noticed. The newest deleted backup has one, so that its number is not reused.
+ * Tracks the numbers of backups with empty marker files. Each finished backup has a marker, so that the loss of its
+ * manifest is noticed. The newest deleted backup has a marker, so that its number is not reused.
  */
 final class BackupNumbers {
     private static final String DONE = ".done";

@@ -53,10 +53,13 @@ import org.jspecify.annotations.Nullable;
  * stay intact. Not thread-safe.
  */
 public final class BackupRepository implements AutoCloseable {
-    /** A crash costs at most one pack. */
+    /** The size of a pack. A crash loses at most one pack. */
     private static final int PACK_BYTES = 32 << 20;
 
-    /** Several packs are on the heap while they are uploaded. */
+    /**
+     * The size of a pack in a remote repository. It is smaller because several packs are on the heap while they are
+     * uploaded.
+     */
     private static final int REMOTE_PACK_BYTES = 6 << 20;
 
     private final Folder folder;
@@ -160,7 +163,8 @@ public final class BackupRepository implements AutoCloseable {
      * Checks that this is the repository that earlier backups went to, and not an empty mount point or bucket.
      *
      * @param knownId an earlier result of {@link #id}; empty accepts any repository
-     * @throws StoreException if it is missing or another one, unless that was {@linkplain #initialize initialized}
+     * @throws StoreException if the repository is missing or is a different one, unless this location was
+     *     {@linkplain #initialize initialized}
      */
     public void expect(String knownId) {
         List<String> names = attempt("list them", folder::list);
@@ -199,7 +203,7 @@ public final class BackupRepository implements AutoCloseable {
         return backUp(Locations.path(source), own(), options);
     }
 
-    /** The repository may lie within the folder that it has backups of. */
+    /** Matches the repository's own folder, which may lie within a folder that is backed up. */
     private Predicate<Path> own() {
         if (!(folder instanceof DiskFolder || folder instanceof ReadOnlyFolder)) {
             return any -> false;
@@ -361,8 +365,8 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /**
-     * Returns the last backup up to the given one that includes the other files in a store's folder, which a scheduled
-     * one does not; the given one if there is none.
+     * Returns the last backup, up to the given one, that includes the other files in a store's folder; a scheduled
+     * backup does not include them. Returns the given backup if there is no such backup.
      *
      * @hidden Internal; not part of the API.
      */
@@ -384,8 +388,8 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /**
-     * Reports the changes of a restore as a verb and a path each, and makes none. Of a whole backup of a store, only
-     * the other files are reported.
+     * Reports the changes that a restore would make, each as a verb and a path, without making them. For a whole backup
+     * of a store, only the files that do not belong to the store are reported.
      *
      * @hidden Internal; not part of the API.
      */
@@ -409,7 +413,8 @@ public final class BackupRepository implements AutoCloseable {
         String wanted = FileNames.normalized(path);
         Predicate<Path> own = own();
         return attempt("restore backup " + backup.number() + " to " + target, () -> {
-            // A link that is given for the whole backup leads to the folder, as it did when that was backed up.
+            // When the whole backup is restored, a target that is a link is followed to its folder, as it was when the
+            // folder was backed up.
             Path place = wanted.isEmpty() || !Files.isSymbolicLink(target)
                     ? FileAttributes.real(target)
                     : target.toAbsolutePath().normalize();
@@ -497,9 +502,9 @@ public final class BackupRepository implements AutoCloseable {
      * Finds the state of a store at a moment, in one backup or in several consecutive ones.
      *
      * @param source as in {@link Backup#source}
-     * @param isBefore whether a backup has nothing later than the moment
-     * @param isBehind whether a backup has everything up to the moment
-     * @return null if no backup has it
+     * @param isBefore tests whether a backup contains nothing later than the moment
+     * @param isBehind tests whether a backup contains everything up to the moment
+     * @return null if no backup contains the state
      */
     public @Nullable StoreState findStore(String source, Predicate<Backup> isBefore, Predicate<Backup> isBehind) {
         Optional<StoreState> state = attempt("look for the store of " + source, () -> {
@@ -525,7 +530,9 @@ public final class BackupRepository implements AutoCloseable {
         return attempt("delete old ones", () -> new Pruning(storage).keep(retention, source));
     }
 
-    /** Returns the backups that {@link #keep} would delete after another complete backup now. Changes nothing. */
+    /**
+     * Returns the backups that {@link #keep} would delete if another complete backup were made now. Changes nothing.
+     */
     public List<Backup> expiring(Retention retention, String source) {
         Instant now = clock.instant();
         Backup next = new Backup(
@@ -575,10 +582,11 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /**
-     * Deletes backups, including named and damaged ones, and frees their space. All others stay complete.
+     * Deletes backups, including named and damaged ones, and frees their space. All other backups stay complete.
      *
-     * @param numbers with none, only the space left by an interrupted deletion is freed
-     * @throws StoreException if one does not exist, and nothing was deleted; or if it fails, and each is intact or gone
+     * @param numbers the backups to delete; if empty, only the space left by an interrupted deletion is freed
+     * @throws StoreException if a backup does not exist, in which case nothing was deleted; or if the deletion fails,
+     *     in which case each backup is either intact or gone
      */
     public Deletion delete(Collection<Long> numbers) {
         return attempt("delete backups " + numbers, () -> {
@@ -634,13 +642,13 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /**
-     * Restores the damaged files of a closed store that its backups have intact. {@code reknit repair --from} also
-     * repairs files that were written after the last backup.
+     * Restores each damaged file of a closed store for which a backup has an intact copy. {@code reknit repair --from}
+     * also repairs files that were written after the last backup.
      *
      * @param source as in {@link Backup#source}
      * @param missing the names of the files that the store should have and lacks
      * @param apply whether the files are replaced, or only found
-     * @return the names of the repairable files, each with the number of a backup that has it intact
+     * @return the names of the repairable files, each with the number of a backup that has an intact copy
      */
     public Map<String, Long> repairStoreFiles(Folder store, String source, Collection<String> missing, boolean apply) {
         return attempt("repair the store in " + store, () -> {
@@ -677,7 +685,7 @@ public final class BackupRepository implements AutoCloseable {
                 List<String> damage = new ArrayList<>();
                 Catalog catalog = storage.catalog();
                 verify(catalog, damage, progress);
-                // The chunks of a backup that another process has deleted meanwhile are not missing.
+                // Chunks do not count as missing if another process has deleted their backup in the meantime.
                 if (damage.isEmpty()
                         || BackupFile.BACKUP
                                 .in(folder)

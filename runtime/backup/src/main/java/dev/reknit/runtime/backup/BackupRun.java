@@ -49,7 +49,8 @@ final class BackupRun {
      * The subject of a backup.
      *
      * @param name as in {@link Backup#source}
-     * @param isSavepoint whether the backup lives for one call, so that checks of the long term are skipped
+     * @param isSavepoint whether the backup lives for only one call, so that the checks meant for long-lived backups
+     *     are skipped
      */
     record Source(String name, String id, boolean isStore, boolean isSavepoint) {}
 
@@ -105,7 +106,10 @@ final class BackupRun {
         }
     }
 
-    /** Damaged chunks leave the index here, so this backup stores them again. */
+    /**
+     * Reports damage to the repository. Damaged chunks are removed from the index here, so this backup stores them
+     * again.
+     */
     private void reportDamage(ChunkReader reader, BackupVerification verification) throws IOException {
         catalog.damaged()
                 .forEach((lost, text) -> writer.problem(

@@ -74,7 +74,7 @@ final class BackupVerification {
             if (place != null) {
                 packs.add(place.pack());
             }
-            index.remove(piece); // So that the next backup stores it again.
+            index.remove(piece); // Remove the chunk from the index, so that the next backup stores it again.
             return false;
         }
     }

@@ -37,7 +37,10 @@ final class Catalog {
     /** A backup whose key was not given. */
     record Locked(String key, boolean mayMixKeys, RuntimeException failure) {}
 
-    /** Reads all manifests. Backups under retired keys are tolerated, but not the absence of any fitting key. */
+    /**
+     * Reads all manifests. Backups under retired keys are tolerated, but reading fails if a backup lacks its key and
+     * either no backup is readable or no key was given.
+     */
     Catalog(Folder folder, @Nullable KeyProvider keys) throws IOException {
         this.folder = folder;
         this.keys = keys;

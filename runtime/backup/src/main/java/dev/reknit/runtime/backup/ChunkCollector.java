@@ -61,8 +61,8 @@ final class ChunkCollector {
     }
 
     /**
-     * An earlier copy of a chunk counts as unused, but may be the only intact one. Stores such chunks again, and
-     * returns the bytes that took.
+     * Stores a damaged chunk again from its earlier copy, which counts as unused but may be the only intact copy.
+     * Returns the number of bytes written.
      */
     private long repairFromEarlierCopies(Set<ChunkId> needed) throws IOException {
         Map<Long, Pack> intact = new TreeMap<>();

@@ -19,9 +19,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of each chunk. Chunks are deduplicated only among those under one key, so that a backup needs no key but
- * its own and never rests on unencrypted data. An instance is the view for one key. One thread changes it; others may
- * read.
+ * The location of each chunk. Chunks are deduplicated only among the chunks under the same key, so that a backup needs
+ * only its own key and never depends on unencrypted data. An instance is the view for one key. One thread changes it;
+ * other threads may read it.
  */
 final class ChunkIndex {
     /** The size of an entry in a pack's index record: the id, the offset, the stored size and the original length. */
@@ -64,7 +64,7 @@ final class ChunkIndex {
         return index;
     }
 
-    /** Reads the packs again if another process has added or deleted some, and returns whether it has. */
+    /** Reads the packs again if another process has added or deleted any, and returns whether that was the case. */
     boolean refresh(Folder folder, @Nullable KeyProvider keys) throws IOException {
         List<Long> now = shared.isWritten ? shared.listed : BackupFile.PACK.in(folder);
         if (now.equals(shared.listed)) {
@@ -158,7 +158,10 @@ final class ChunkIndex {
         return places.containsKey(id);
     }
 
-    /** Falls back to other keys: backups that predate ids share chunks across keys. */
+    /**
+     * Returns the location of a chunk. Also searches under other keys, because backups that predate ids share chunks
+     * across keys.
+     */
     @Nullable
     Place place(ChunkId id) {
         Place own = places.get(id);

@@ -56,7 +56,7 @@ final class ChunkReader implements AutoCloseable {
         }
     }
 
-    /** Follows chunks that another process has moved to new packs. */
+    /** Rereads the index, to find chunks that another process has moved to new packs. */
     private boolean refresh() throws IOException {
         close();
         return index.refresh(folder, keys);

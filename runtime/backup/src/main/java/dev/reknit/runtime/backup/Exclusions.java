@@ -34,7 +34,8 @@ final class Exclusions {
             String plain = pattern.replaceFirst("^\\./", "");
             String absolute = plain.startsWith("/") ? plain : Path.of("").toAbsolutePath() + "/" + plain;
             all.add(plain.equals(pattern) ? pattern : "/" + plain);
-            // Recorded as a pattern of its own, so that the patterns in existing backups keep their meaning.
+            // This variant is recorded as a separate pattern, so that the patterns in existing backups keep their
+            // meaning.
             if (plain.matches("/?\\*\\*/.+")) {
                 all.add("/" + plain.replaceFirst("^/?(\\*\\*/)+", ""));
             }
@@ -61,7 +62,10 @@ final class Exclusions {
         return any;
     }
 
-    /** The JDK's matcher only checks the syntax here: it would see names as the locale decodes them. */
+    /**
+     * Translates a glob into a regular expression. The JDK's matcher is used only to check the syntax, because it would
+     * match names as the locale decodes them.
+     */
     private static Pattern regex(String glob) {
         PathMatcher unused = FileSystems.getDefault().getPathMatcher("glob:" + glob);
         return Pattern.compile(

@@ -42,7 +42,7 @@ final class FileAttributes {
                 : new FileAttribute<?>[0];
     }
 
-    /** Withdraws from an existing file or folder the access that others will not have once it is restored. */
+    /** Removes from an existing file or folder the permissions that other users will not have once it is restored. */
     static void restrict(Path path, Entry entry) throws IOException {
         Found now = read(path, "");
         if (UNIX && entry.mode() >= 0 && now != null) {
@@ -131,7 +131,7 @@ final class FileAttributes {
                 .setTimes(FileTime.from(entry.modified(), TimeUnit.NANOSECONDS), null, null);
     }
 
-    /** Lets its owner write into a folder, until it is {@linkplain #restore restored}. */
+    /** Makes a folder writable for its owner, until the folder's attributes are {@linkplain #restore restored}. */
     static void open(Path folder) throws IOException {
         if (UNIX) {
             Files.setAttribute(folder, "unix:mode", OWNER);

@@ -21,7 +21,7 @@ final class FileNames {
     private static final int ASCII = 0x80;
     private static final boolean BYTES = File.separatorChar == '/';
 
-    /** Nothing exists below it, so {@link Path#toUri} appends no slash and touches no mount. */
+    /** Nothing exists below this path, so {@link Path#toUri} appends no slash and touches no mount. */
     private static final String NOWHERE = "/dev/null/";
 
     private FileNames() {}

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Implements {@link BackupRepository#repairStoreFiles}: restores the single files that backups have intact. */
+/** Implements {@link BackupRepository#repairStoreFiles}: restores individual files from intact copies in backups. */
 final class FileRepair {
     private FileRepair() {}
 

@@ -80,7 +80,8 @@ final class FileSavepoint {
     }
 
     /**
-     * Takes the backup. If a crashed process has left one behind, passes the command that restores it to a consumer.
+     * Takes the backup. If a crashed process has left a backup behind, passes the command that restores that backup to
+     * a consumer.
      */
     void take(List<String> exclude, Consumer<String> onInterrupted) throws IOException {
         excluded = Exclusions.matching(Exclusions.from(path, exclude));
@@ -109,7 +110,9 @@ final class FileSavepoint {
         }
     }
 
-    /** Stores and backups have their own history, and may be open. */
+    /**
+     * Returns whether a path belongs to a store or a backup repository. These have their own history, and may be open.
+     */
     private static boolean isOurs(Path file) {
         return file.toString().endsWith(SUFFIX)
                 || StoreFolders.isOne(file)

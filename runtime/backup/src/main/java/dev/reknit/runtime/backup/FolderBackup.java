@@ -25,12 +25,12 @@ import java.util.stream.Stream;
 
 /** Traverses a source folder in the order of names, each folder before its contents. */
 final class FolderBackup {
-    /** How often a file is read that changes meanwhile. */
+    /** The maximum number of attempts to read a file that changes while it is read. */
     private static final int ATTEMPTS = 3;
 
     /**
-     * File timestamps advance in steps of some ms, so a change this shortly before a read may have the same time as a
-     * later one.
+     * File timestamps advance in steps of a few milliseconds, so a change made less than this long before a read may
+     * have the same timestamp as a later change.
      */
     private static final long CLOCK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -41,7 +41,7 @@ final class FolderBackup {
     private final BackupWriter writer;
     private long position;
 
-    /** By device and number, the first path of files that have several. */
+    /** The first path of each file that has several hard links, by device and inode number. */
     private final Map<List<Long>, String> names = new HashMap<>();
 
     FolderBackup(Path root, Predicate<Path> leftOut, BackupOptions options, KnownFiles known, BackupWriter writer) {
@@ -173,7 +173,7 @@ final class FolderBackup {
         return new Entry(entry.path(), Entry.Kind.SAME, -1, 0, 0, 0, 0, 0, 0, first, List.of());
     }
 
-    /** Whether the backup has the file now. */
+    /** Reads a file, and returns whether the backup now contains it. */
     private boolean read(Path path, Entry found) throws IOException {
         Entry before = found;
         for (int i = 1; ; i++) {
@@ -193,7 +193,7 @@ final class FolderBackup {
             if (isSame || after == null || i == ATTEMPTS) {
                 writer.add(before.with(stored, !isSame || isRecent(before, begun)));
                 if (!isSame) {
-                    // Another program's log may be named like a segment, and must not pass for a damaged store.
+                    // Another program's log may be named like a segment, and must not be mistaken for a damaged store.
                     if (!StoreLayout.isData(FileNames.last(found.path()))) {
                         writer.miss(found.path());
                     }

@@ -35,9 +35,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores files. A file that replaces another is written beside it, fsynced and renamed, so at any moment it is the
- * old or the new one. Files and folders are private until they are complete. Fsyncs are batched, and the times and
- * permissions of folders come last.
+ * Restores files. A file that replaces another is written beside it, fsynced and renamed, so at any moment the path has
+ * either the old or the new file. Files and folders are private until they are complete. Fsyncs are batched, and the
+ * times and permissions of folders are set last.
  */
 final class FolderRestore {
     private static final String TEMPORARY = ".reknit-restore";
@@ -79,14 +79,14 @@ final class FolderRestore {
     /** The entries of unselected files that have a selected hard link. Null until the first is needed. */
     private @Nullable Map<String, Entry> outside;
 
-    /** Where each of those files was restored. */
+    /** The path at which each of these unselected files was restored. */
     private final Map<String, Path> placed = new HashMap<>();
 
     /** How existing files are treated. */
     enum Existing {
-        /** The restore fails if there are any. */
+        /** The restore fails if any files exist. */
         REFUSED,
-        /** They are replaced unless their contents are identical. */
+        /** Existing files are replaced unless their contents are identical. */
         COMPARED,
         /**
          * Files with the size, times and inode that the backup recorded are not touched. Others are rewritten in place.
@@ -99,7 +99,10 @@ final class FolderRestore {
             return created != null;
         }
 
-        /** A new file gets the owners that its new folder got, which saves looking them up. */
+        /**
+         * Returns whether a new file in this folder already gets the right owners. It gets the same owners as the new
+         * folder did, which saves looking them up.
+         */
         boolean givesOwnersOf(Entry file) {
             return created != null
                     && created.entry().user() == file.user()
@@ -194,7 +197,10 @@ final class FolderRestore {
         }
     }
 
-    /** The root of a volume often belongs to root. It may keep its attributes, unless that would expose files. */
+    /**
+     * Accepts a failure to set the attributes of a volume's root folder, which often belongs to the user root. The
+     * folder may keep its attributes, unless that would expose files.
+     */
     private void checkIsVolume(Path folder, Entry entry, FileSystemException refused) throws IOException {
         FileAttributes.Found now = FileAttributes.read(folder, "");
         if (!folder.equals(target) || now == null || (now.entry().mode() & ~entry.mode() & OTHERS_ENTER) != 0) {
@@ -204,7 +210,9 @@ final class FolderRestore {
         }
     }
 
-    /** A store is replaced as a whole, so its backup is read once before anything is changed. */
+    /**
+     * Reads the backup of each replaced store once before anything is changed, because a store is replaced as a whole.
+     */
     private void verifyReplacedStores() throws IOException {
         for (Entry each : entries) {
             if (selection.includes(each) && selection.isStoreFile(each.path())) {
@@ -381,7 +389,7 @@ final class FolderRestore {
             return true;
         } catch (IOException unsupported) {
             return false;
-            // Not every file system can do that for a folder.
+            // Not every file system can fsync a folder.
         }
     }
 
@@ -428,8 +436,8 @@ final class FolderRestore {
     }
 
     /**
-     * Returns whether the file can be rewritten in place. The application may still have it open, and would lose its
-     * later writes if it were replaced.
+     * Returns whether the file can be rewritten in place. The application may still have the file open, and would lose
+     * its later writes if the file were replaced.
      */
     private boolean isSameFile(Path place, Entry entry) throws IOException {
         FileAttributes.Found found =
@@ -445,7 +453,7 @@ final class FolderRestore {
         return temporary;
     }
 
-    /** A folder cannot be replaced by a file. */
+    /** Deletes a folder at the given place, because a folder cannot be replaced by a file. */
     private void clear(Path place) throws IOException {
         if (Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)) {
             delete(place, spared);
@@ -476,7 +484,10 @@ final class FolderRestore {
         }
     }
 
-    /** The last segment of a log is stored without its trailing zeros. */
+    /**
+     * Writes a file's content and pads it to its size, because the last segment of a log is stored without its trailing
+     * zeros.
+     */
     private void fill(FileChannel out, Entry entry) throws IOException {
         long written = 0;
         Iterator<ChunkId> pieces = entry.pieces().iterator();

@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Sums the sizes of a folder's files in the background during its first backup, to estimate the remaining time. It
- * starts after a delay, so short backups do not need it.
+ * Sums the sizes of a folder's files in the background during the folder's first backup, to estimate the remaining
+ * time. The scan starts after a delay, so short backups avoid it.
  */
 final class FolderSize extends SimpleFileVisitor<Path> implements LongSupplier, AutoCloseable {
     private static final long DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -46,7 +46,9 @@ final class KnownFiles {
         return unchanged;
     }
 
-    /** Prepares the backup of the store at a path from the source, with the files that are known of it. */
+    /**
+     * Prepares the backup of the store at a path relative to the source, using the store's files from earlier backups.
+     */
     StoreBackup store(Folder store, String path, BackupWriter writer) {
         Map<String, Entry> files = new HashMap<>();
         bases.stream()

@@ -56,7 +56,7 @@ record Origin(
         return id.substring(Math.max(0, id.length() - ID_DIGITS));
     }
 
-    /** Identifies the host and path of this backup, by which the clones of a store differ. */
+    /** Identifies the host and path of this backup, which distinguish the clones of a store. */
     String place() {
         return host + " " + placeId();
     }

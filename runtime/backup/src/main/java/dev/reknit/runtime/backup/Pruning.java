@@ -16,10 +16,16 @@ import java.util.stream.Stream;
 
 /** Deletes backups and the chunks that only they need, after verifying their successors. */
 final class Pruning {
-    /** The unused share at which retention rewrites a pack: old backups go all the time, and often free little. */
+    /**
+     * The unused fraction at which retention rewrites a pack. It is high because old backups expire constantly, and
+     * often free little space.
+     */
     private static final double UNUSED_AFTER_KEEP = 0.5;
 
-    /** The unused share at which {@code forget} rewrites a pack: an operator expects the space back. */
+    /**
+     * The unused fraction at which {@code forget} rewrites a pack. It is low because an operator expects the space to
+     * be freed.
+     */
     static final double UNUSED_AFTER_DELETE = 0.05;
 
     private final Storage storage;
@@ -30,7 +36,7 @@ final class Pruning {
         this.catalog = storage.catalog();
     }
 
-    /** Returns the backups that the rules do not keep, given some further ones that do not exist yet. */
+    /** Returns the backups that the rules do not keep, assuming that the {@code upcoming} backups existed too. */
     List<Manifest> expired(Retention retention, String source, List<Backup> upcoming) {
         List<Manifest> same = catalog.of(source);
         Set<Backup> kept = retention.kept(Stream.concat(same.stream().map(Manifest::backup), upcoming.stream())
@@ -42,7 +48,7 @@ final class Pruning {
                     .map(Manifest::backup)
                     .toList()));
         }
-        // Clones of one store share its id. If their positions cross, each keeps its own backups.
+        // Clones of one store share its id. If their log positions interleave, each clone keeps its own backups.
         for (int i = 1; i < same.size(); i++) {
             String place = same.get(i).origin().place();
             if (same.get(i).backup().position() < same.get(i - 1).backup().position()
@@ -76,7 +82,10 @@ final class Pruning {
         return expired.stream().map(Manifest::backup).toList();
     }
 
-    /** Damage to a chunk that all expired backups share would make them no better, so those chunks are not read. */
+    /**
+     * Verifies the backup that supersedes the expired ones. Chunks that all expired backups share with it are not read,
+     * because damage to such a chunk would affect the expired backups equally.
+     */
     private void verifySuccessor(Manifest successor, List<Manifest> expired) throws IOException {
         String refusal = "No backup was deleted in " + storage.folder() + ", because backup " + successor.number();
         if (!successor.origin().audited()) {

@@ -23,7 +23,7 @@ record RepositoryKeys(KeyProvider all, @Override String currentId) implements Ke
             return null;
         } catch (RuntimeException e) {
             if (file.keyId().equals(current(keys))) {
-                throw e; // Two secrets with one id must not meet in a repository.
+                throw e; // A repository must not contain two different secrets with the same key id.
             }
             return e;
         }

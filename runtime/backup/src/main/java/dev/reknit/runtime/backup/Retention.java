@@ -108,7 +108,10 @@ public final class Retention {
         return kept;
     }
 
-    /** Covers backups that predate {@link SuddenLoss}, which names the backup before each loss. */
+    /**
+     * Returns whether data was lost between two backups. This covers backups that predate {@link SuddenLoss}, which
+     * names the backup before each loss.
+     */
     private static boolean isLoss(Backup before, Backup after) {
         return before.isStore() ? after.position() < before.position() : after.bytes() < before.bytes() / 2;
     }
@@ -133,8 +136,9 @@ public final class Retention {
     }
 
     /**
-     * Adds up the gaps between backups, newest first. A gap longer than the window may be a clock that jumped ahead, so
-     * the first one does not count, nor does the first before each time that the clock was set back.
+     * Returns the backups within the window, by adding up the gaps between backups, newest first. A gap longer than the
+     * window may come from a clock that jumped ahead. So the first such gap is not counted, nor is the first such gap
+     * before each point at which the clock was set back.
      */
     private List<Backup> inWindow(List<Backup> oldestFirst) {
         int first = oldestFirst.size() - 1;

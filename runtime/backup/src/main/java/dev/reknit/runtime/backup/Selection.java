@@ -11,11 +11,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * The part of a backup that a restore covers, and its place.
+ * The part of a backup that a restore covers, and its destination.
  *
  * @param wanted a path from the source; empty for everything
  * @param besideStore whether the source is a store that is restored separately, so that only its other files count
- * @param others further files that stay although the backup lacks them
+ * @param others matches further files that are kept although the backup lacks them
  */
 record Selection(Manifest manifest, String wanted, Path target, boolean besideStore, Predicate<Path> others) {
     /** Creates a selection that also spares the files that the backup excluded or could not read. */

@@ -21,12 +21,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which source of a repository a folder or store is. Retention applies to each source separately, so two
- * stores in one source would delete each other's backups. In doubt, a store therefore begins a new source.
+ * Decides to which source of a repository a folder or store belongs. Retention applies to each source separately, so
+ * two stores in one source would delete each other's backups. In case of doubt, a store therefore begins a new source.
  *
  * <p>A source is identified by its path and its owner: a label, the id of a store, or else the host. A restored copy
- * has another owner than its original. A store that appears at another path continues its source if its journal
- * continues the newest backup, and the former path has no other copy of it.
+ * has a different owner than its original. A store that appears at another path continues its source if its journal
+ * continues the newest backup, and no other copy of the store remains at the former path.
  */
 final class Sources {
     private final Catalog catalog;
@@ -124,7 +124,7 @@ final class Sources {
         return part != null && part.mark().id() == id && !hasStore(there, id) && continues(store, part);
     }
 
-    /** A folder that cannot be read may have the store. */
+    /** Returns whether a folder may hold the store with an id. A folder that cannot be read is assumed to hold it. */
     private static boolean hasStore(@Nullable Path folder, long id) {
         try {
             return folder != null && StoreLayout.id(new ReadOnlyFolder(folder)) == id;
@@ -157,7 +157,8 @@ final class Sources {
     /**
      * Returns whether another source has a path as its name.
      *
-     * @param storeId has to match for backups that predate ids to be continued; 0 to continue them anyway
+     * @param storeId the store id that backups which predate ids must have in order to be continued; 0 to continue them
+     *     in any case
      */
     private boolean isTaken(String path, long storeId, boolean isCopy) throws IOException {
         for (Manifest each : catalog.all()) {

@@ -63,7 +63,7 @@ final class StoreBackup {
         this.keys = keys;
     }
 
-    /** Stores the data files, and returns their entries by name, for the caller to add in its order. */
+    /** Stores the data files, and returns their entries by name, so that the caller can add them in traversal order. */
     SortedMap<String, Entry> run() throws IOException {
         if (path.isEmpty()) {
             long size = StoreFiles.bytes(store);
@@ -166,7 +166,7 @@ final class StoreBackup {
                     return read == 0 ? -1 : read;
                 },
                 part.end(),
-                PackedRecord::of); // Not Zstandard, so that every application can read it.
+                PackedRecord::of); // Not Zstandard, so that every application can read the backup.
         if (stored.bytes() < part.end()) {
             throw new IOException(part.name() + " became shorter while it was read");
         }

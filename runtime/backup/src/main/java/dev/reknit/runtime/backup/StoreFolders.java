@@ -28,7 +28,10 @@ final class StoreFolders {
         }
     }
 
-    /** Returns whether a path is a file system's own folder: one that is empty, or that this user cannot read. */
+    /**
+     * Returns whether a path is a file system's own {@code lost+found} folder, which is empty or unreadable for this
+     * user.
+     */
     static boolean isLostAndFound(Path path) {
         try {
             return path.endsWith(StoreLayout.LOST_AND_FOUND)
@@ -40,8 +43,8 @@ final class StoreFolders {
     }
 
     /**
-     * Returns whether a file is the lock file of such a folder. A process that holds the lock would lose it by reading
-     * the file.
+     * Returns whether a file is the lock file of a store or repository. A process that holds the lock would lose it by
+     * reading the file.
      */
     static boolean isLock(Path file) {
         return file.endsWith(StoreLayout.LOCK) && isOne(file.resolveSibling(""));

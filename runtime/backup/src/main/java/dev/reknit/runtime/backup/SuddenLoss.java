@@ -36,7 +36,10 @@ final class SuddenLoss {
         }
     }
 
-    /** The empty mount point of a store is another source, and still a loss. */
+    /**
+     * Returns the earlier backups with the same path, whatever their source id. The empty mount point of a store counts
+     * as a different source, but is still a loss.
+     */
     private static List<Manifest> predecessors(Catalog catalog, Manifest next) {
         String path = Origin.path(next.backup().source());
         return catalog.finished()

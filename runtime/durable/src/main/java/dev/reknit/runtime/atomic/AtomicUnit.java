@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The transaction of an outermost {@link dev.reknit.Atomic} call, including its nested calls.
  *
- * <p>In memory, the thread's {@link UndoLog} provides rollback, and {@link HeldLocks} isolation. Durable resources join
- * as {@linkplain Participant participants}. A single participant commits in one phase, and the locks are released
- * before the fsync. Several use two-phase commit (Gray, "Notes on Data Base Operating Systems", 1978): all but one
- * prepare, that one decides, and the others are notified, or ask after a crash. A missing decision means rollback, so
- * rollbacks need no record (presumed abort: Mohan et al., "Transaction Management in the R* Distributed Database
- * Management System", TODS 1986).
+ * <p>In memory, the thread's {@link UndoLog} provides rollback, and {@link HeldLocks} provides isolation. Durable
+ * resources join as {@linkplain Participant participants}. A single participant commits in one phase, and the locks are
+ * released before the fsync. Several participants use two-phase commit (Gray, "Notes on Data Base Operating Systems",
+ * 1978): all but one prepare, the remaining one decides, and the others are notified of the decision, or ask for it
+ * after a crash. A missing decision means rollback, so rollbacks need no record (presumed abort: Mohan et al.,
+ * "Transaction Management in the R* Distributed Database Management System", TODS 1986).
  *
  * <p>Not thread-safe.
  */
@@ -52,7 +52,7 @@ public final class AtomicUnit extends HeldLocks {
 
     private long keptCalls;
 
-    /** The reason why it can only be rolled back, if any. */
+    /** The reason why this unit can only be rolled back, if any. */
     private @Nullable String rollbackOnly;
 
     private boolean failsCall;
@@ -82,11 +82,11 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Adds a participant of the application, unless an equal one has joined.
+     * Adds a participant of the application, unless an equal participant has joined.
      *
-     * @return the one that takes part: this one or its equal
-     * @deprecated Recovery cannot ask it for an outcome, so a crash can leave the objects in doubt until an operator
-     *     resolves them. Enlist an {@code XAResource} in a Jakarta transaction instead.
+     * @return the participant that takes part: the given one, or the equal one that joined earlier
+     * @deprecated Recovery cannot ask such a participant for an outcome, so a crash can leave the objects in doubt
+     *     until an operator resolves them. Enlist an {@code XAResource} in a Jakarta transaction instead.
      */
     @Deprecated
     @SuppressWarnings("InlineMeSuggester")
@@ -189,7 +189,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Makes its commit fail and roll back.
+     * Marks this unit so that its commit fails and rolls back.
      *
      * @param why the reason and the remedy
      */
@@ -258,7 +258,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Returns whether it has ended with an unknown outcome.
+     * Returns whether this unit has ended with an unknown outcome.
      *
      * @hidden Internal; not part of the API.
      */
@@ -267,7 +267,8 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * As {@link #setRollbackOnly}, and the running call throws too: a surrounding transaction may end unobserved.
+     * As {@link #setRollbackOnly}, but the running call also throws, because a surrounding transaction may end without
+     * being observed.
      *
      * @hidden Internal; not part of the API.
      */
@@ -389,7 +390,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Waits until its changes are durable. Call it after its locks are released.
+     * Waits until this unit's changes are durable. Must be called after its locks are released.
      *
      * @throws RuntimeException if the outcome is unknown; the changes stay in memory
      * @hidden Internal; not part of the API.
@@ -429,7 +430,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Counts its outcome in the meters, once that is durable.
+     * Counts this unit's outcome in the meters, once the outcome is durable.
      *
      * @hidden Internal; not part of the API.
      */
@@ -442,7 +443,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Records the number of durable objects that it has changed.
+     * Records the number of durable objects that this unit has changed.
      *
      * @hidden Internal; not part of the API.
      */
@@ -477,13 +478,13 @@ public final class AtomicUnit extends HeldLocks {
         return participants.size();
     }
 
-    /** Returns its unique id during the commit. All units with a single participant share one id. */
+    /** Returns this unit's unique id during the commit. All units with a single participant share one id. */
     public UUID id() {
         return id;
     }
 
     /**
-     * Returns the atomic method that began it.
+     * Returns the atomic method that began this unit.
      *
      * @hidden Internal; not part of the API.
      */

@@ -15,19 +15,21 @@ public interface Decider {
     OuterTransaction current();
 
     /**
-     * Returns whether a {@linkplain Participant#name() name} is that of one of its transactions.
+     * Returns whether a {@linkplain Participant#name() name} belongs to one of this resource's transactions.
      *
-     * @throws dev.reknit.runtime.store.StoreException if it cannot be asked
+     * @throws dev.reknit.runtime.store.StoreException if the resource cannot be queried
      */
     boolean knows(String name);
 
     /**
-     * Returns whether a unit has committed. Waits if its transaction is still running. The answer never changes.
+     * Returns whether a unit has committed. Waits if the unit's transaction is still running. The answer never changes.
      *
-     * @throws dev.reknit.runtime.store.StoreException if it cannot be asked
+     * @throws dev.reknit.runtime.store.StoreException if the resource cannot be queried
      */
     boolean isKept(UUID unit);
 
-    /** Deletes the decisions of units that one store has resolved. Keeps those that a second store may still ask for. */
+    /**
+     * Deletes the decisions of units that one store has resolved. Keeps those that a second store may still ask for.
+     */
     void forget(List<UUID> units);
 }

@@ -31,13 +31,16 @@ public final class Deciders {
         @Nullable
         OuterTransaction current();
 
-        /** Throws if this thread is in a transaction after all. Called if no source has a {@link #current} one. */
+        /**
+         * Throws if this thread is in a transaction that no source has reported. Called if no source has a
+         * {@link #current} transaction.
+         */
         default void rejectForeignTransaction(Site method) {}
 
         /**
-         * Returns the database that {@linkplain Decider#knows knows} a name; null if it has none.
+         * Returns the database that {@linkplain Decider#knows knows} a name; null if this source has no such database.
          *
-         * @throws StoreException if one cannot be asked
+         * @throws StoreException if a database cannot be queried
          */
         @Nullable
         Decider find(String name);

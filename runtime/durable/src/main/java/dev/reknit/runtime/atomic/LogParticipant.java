@@ -4,7 +4,8 @@ import dev.reknit.runtime.store.Store;
 import java.util.List;
 
 /**
- * A participant that prepares by appending to the log of a store. The {@link OuterTransaction} has the records written.
+ * A participant that prepares by appending to the log of a store. The {@link OuterTransaction} triggers the writing of
+ * the records.
  *
  * @hidden Internal; not part of the API.
  */
@@ -12,13 +13,16 @@ public interface LogParticipant extends Participant {
     /** Returns the store. */
     Store log();
 
-    /** Returns the position of the record that prepares it. */
+    /** Returns the position of this participant's prepare record. */
     long position();
 
-    /** The deciding transaction commits the log up to {@link #position} itself, so there is nothing to wait for. */
+    /**
+     * Reports that the deciding transaction itself commits the log up to {@link #position}, so that there is nothing to
+     * wait for.
+     */
     void commitsWithDecision();
 
-    /** Returns whether the store is closed or has failed. For any thread. */
+    /** Returns whether the store is closed or has failed. Any thread may call this. */
     boolean isClosed();
 
     /**

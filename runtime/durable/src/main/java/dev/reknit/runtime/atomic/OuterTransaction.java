@@ -3,8 +3,8 @@ package dev.reknit.runtime.atomic;
 import java.util.List;
 
 /**
- * An external transaction, such as that of a database, whose commit decides a unit. If it began before the first atomic
- * call, it ends the unit. Otherwise it belongs to that call, and ends with it. Not thread-safe.
+ * An external transaction, such as that of a database, whose commit decides a unit. If the transaction began before the
+ * first atomic call, it ends the unit. Otherwise it belongs to that call, and ends with the call. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -12,7 +12,7 @@ public interface OuterTransaction extends Participant {
     /** Counts the writes so far that can only be rolled back with the whole transaction. */
     long changes();
 
-    /** Returns whether the application has rolled it back during the running atomic call. */
+    /** Returns whether the application has rolled this transaction back during the running atomic call. */
     default boolean hasRolledBack() {
         return false;
     }
@@ -22,7 +22,7 @@ public interface OuterTransaction extends Participant {
      */
     void attach(PendingUnit unit);
 
-    /** An atomic call begins that can fail without ending the unit. */
+    /** Called when an atomic call begins that can fail without ending the unit. */
     default void enterCall() {}
 
     /**
@@ -44,7 +44,8 @@ public interface OuterTransaction extends Participant {
     }
 
     /**
-     * Reports that the outermost atomic call inside it has returned or thrown. Not called if it belongs to that call.
+     * Reports that the outermost atomic call inside this transaction has returned or thrown. Not called if the
+     * transaction belongs to that call.
      */
     void returned();
 

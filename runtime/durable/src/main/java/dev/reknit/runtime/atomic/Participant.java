@@ -15,27 +15,32 @@ import java.util.List;
  * @apiNote SPI, for authors of extensions.
  */
 public interface Participant {
-    /** Returns the name by which others find it after a crash: unique in the process, and stable across restarts. */
+    /**
+     * Returns the name by which other participants find this one after a crash. The name is unique in the process, and
+     * stable across restarts.
+     */
     String name();
 
     /**
-     * Phase one: makes its part durable, so that it can commit or roll back after any failure. May leave the waiting to
-     * {@link #awaitPrepared}.
+     * Phase one: makes this participant's part durable, so that it can commit or roll back after any failure. May leave
+     * the waiting to {@link #awaitPrepared}.
      *
      * @param decides the participant to ask for the outcome after a crash
-     * @throws RuntimeException if that fails; the unit is rolled back
+     * @throws RuntimeException if the preparation fails; the unit is rolled back
      */
     void prepare(AtomicUnit unit, Participant decides);
 
     /**
-     * Waits until its prepared part is durable. Called after all have begun to prepare, so that their waits overlap.
+     * Waits until this participant's prepared part is durable. Called after all participants have begun to prepare, so
+     * that their waits overlap.
      *
      * @throws RuntimeException as {@link #prepare}
      */
     default void awaitPrepared(AtomicUnit unit) {}
 
     /**
-     * Commits the unit, by writing the decision atomically with its own part. Need not wait until that is durable.
+     * Commits the unit, by writing the decision atomically with this participant's own part. Need not wait until the
+     * write is durable.
      *
      * @param prepared the other participants, which may ask for the outcome later
      * @throws RuntimeException if nothing was decided; the unit is rolled back
@@ -52,7 +57,10 @@ public interface Participant {
     /** Phase two: commits its prepared part. Does not throw. */
     void finish(AtomicUnit unit);
 
-    /** Returns whether it will never ask for the outcome again, even after a crash. Any thread may call this. */
+    /**
+     * Returns whether this participant will never ask for the outcome again, even after a crash. Any thread may call
+     * this.
+     */
     default boolean isSettled() {
         return false;
     }
@@ -60,6 +68,9 @@ public interface Participant {
     /** Rolls back its part, prepared or not. Does not throw. */
     void takeBack(AtomicUnit unit);
 
-    /** Reports that the outcome of its prepared part is unknown, so nothing may build on it. Does not throw. */
+    /**
+     * Reports that the outcome of this participant's prepared part is unknown, so no later change may depend on that
+     * part. Does not throw.
+     */
     void doubt(AtomicUnit unit);
 }

@@ -9,7 +9,10 @@ public interface PendingUnit {
     /** Returns the unit. */
     AtomicUnit unit();
 
-    /** Returns whether it can end now: this is its thread, and no call is running that may still roll back by itself. */
+    /**
+     * Returns whether the unit can end now: the current thread is the unit's thread, and no call is running that may
+     * still roll back by itself.
+     */
     boolean isFree();
 
     /**

@@ -140,7 +140,7 @@ public final class AtomicGate {
         /** Null if an enclosing call or transaction ends the unit. */
         private final @Nullable AtomicMeters meters;
 
-        /** The number of calls that this one stands for as a timing sample; 0 if it is not timed. */
+        /** The number of calls that this call represents as a timing sample; 0 if it is not timed. */
         private final int timedFor;
 
         private final long began;

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Backs up a store on the schedule in {@code reknit.store.<name>.backup.…} ({@code docs/backup.md}). The journal since
- * the last backup is retained until the next one has it. Together the backups therefore contain the whole journal, and
- * the store can be restored to any moment. Thread-safe.
+ * the last backup is retained until the next backup has copied it. Together the backups therefore contain the whole
+ * journal, and the store can be restored to any moment. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -276,8 +276,8 @@ public final class BackupSchedule {
     }
 
     /**
-     * Protects the last backup from retention if the store was lost or restored, since it may be the only copy of the
-     * former state.
+     * Protects the last backup from retention if the store was lost or restored, since that backup may be the only copy
+     * of the former state.
      */
     private void spareFormerStore(BackupRepository backups, Store store, List<Backup> own) {
         List<String> hosts = List.of("", SharedFiles.thisHost());

@@ -74,7 +74,7 @@ public final class BackupTarget {
         }
     }
 
-    /** Opens the store that was shipped here, for reading; null if this is a folder and no site. */
+    /** Opens the store that was shipped here, for reading; null if this target is a plain folder and not a site. */
     public @Nullable Folder readShippedStore() {
         Path path = path();
         try {
@@ -97,7 +97,7 @@ public final class BackupTarget {
         Path path = path();
         BackupRepository backups;
         try {
-            if (path != null) { // Before anything is created below an empty mount point.
+            if (path != null) { // Check this before anything is created below an empty mount point.
                 BackupRepository.open(new ReadOnlyFolder(path), keys).expect(knownId);
             }
             backups = BackupRepository.open(

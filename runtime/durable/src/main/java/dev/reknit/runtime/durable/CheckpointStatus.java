@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param store the name of its store
  * @param state {@code READY} if its changes are saved; {@code WAITING} before a manual recovery; {@code FAILED} if
  *     recovery failed; {@code CLOSED} after its store was closed
- * @param unsaved how many calls have changed something since the last checkpoint; those that are journaled are durable
- *     without one
- * @param checkpoints how many were written since it was constructed
- * @param failed how many could not be written since then
- * @param last the last one since then; null if there was none
- * @param longestPauseNanos the longest time, in nanoseconds, that calls had to wait for one
- * @param position of its last record in the journal; 0 if there is none
+ * @param unsaved the number of calls that have changed something since the last checkpoint; journaled calls are durable
+ *     even without a checkpoint
+ * @param checkpoints the number of checkpoints written since the object was constructed
+ * @param failed the number of checkpoints that could not be written since the object was constructed
+ * @param last the last checkpoint since the object was constructed; null if there was none
+ * @param longestPauseNanos the longest time, in nanoseconds, that calls had to wait for a checkpoint
+ * @param position the position of the object's last record in the journal; 0 if there is none
  */
 public record CheckpointStatus(
         String object,

@@ -76,8 +76,8 @@ public final class Checkpoints {
     }
 
     /**
-     * As {@link #get(Class, Object)}, but creates nothing. An object exists from its first change on, for this method
-     * as for {@link #keys(Class)}. A transaction also finds the new objects that it has locked.
+     * As {@link #get(Class, Object)}, but creates nothing. For this method, as for {@link #keys(Class)}, an object
+     * exists from its first change on. A transaction also finds the new objects that it has locked.
      */
     public static <T> Optional<T> find(Class<T> type, Object key) {
         return Optional.ofNullable(type.cast(keyed(type).get(Objects.requireNonNull(key, "key"), null, false)));
@@ -211,14 +211,14 @@ public final class Checkpoints {
     }
 
     /**
-     * Compacts a store now, and waits for that; calls continue meanwhile. This frees the disk space of removed objects,
-     * and of the journal as far as backups and shipping no longer need it. It rewrites all packs, and needs disk space
-     * for one more copy of them.
+     * Compacts a store now, and waits until the compaction has finished; calls continue meanwhile. This frees the disk
+     * space of removed objects, and of the journal as far as backups and shipping no longer need it. Compaction
+     * rewrites all packs, and needs disk space for one more copy of them.
      *
-     * @param store its name, such as {@code "default"}
+     * @param store the store's name, such as {@code "default"}
      * @return the number of bytes by which the store's files have shrunk; 0 if they have not
-     * @throws IllegalArgumentException if no store of that name is open in this process alone; shared and replicated
-     *     stores have no packs
+     * @throws IllegalArgumentException if no single-process store of that name is open; shared and replicated stores
+     *     have no packs
      * @throws IllegalStateException if called within a checkpointed call, if the store is read-only, or if long calls
      *     prevent the compaction
      * @throws dev.reknit.runtime.store.StoreException if a file cannot be read or written; no data is lost
@@ -252,7 +252,9 @@ public final class Checkpoints {
             @Override
             public void on(Event event) {
                 Object alive = reference.get();
-                DurableObject durable = alive == null ? null : DurableObject.of(alive); // A reload replaces it.
+                DurableObject durable = alive == null
+                        ? null
+                        : DurableObject.of(alive); // Look up the DurableObject each time, because a reload replaces it.
                 if (durable == null || durable.context().isGone()) {
                     environment.remove(this);
                 } else if (when.test(event)) {

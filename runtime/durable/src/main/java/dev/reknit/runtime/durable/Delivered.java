@@ -17,8 +17,9 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * The journaled methods that record the outcomes of deliveries. Each durable class with an {@link Outbox} has them
- * besides its own. An annotated method declares the journal entry; the static method of the same name implements it.
+ * The journaled methods that record the outcomes of deliveries. Each durable class with an {@link Outbox} has these
+ * methods in addition to its own. An annotated method declares the journal entry; the static method of the same name
+ * implements it.
  *
  * @hidden Internal; not part of the API.
  */
@@ -33,7 +34,7 @@ public abstract class Delivered {
 
     private Delivered() {}
 
-    /** Adds the methods to those of a class. */
+    /** Adds the delivery methods to the journaled methods of a class. */
     public static JournaledMethods addTo(JournaledMethods methods) {
         List.of(DELIVERED, FAILED, DEAD, RETRIED, DROPPED).forEach(each -> methods.and(each.method, each.call));
         return methods;

@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
 public final class Delivery<T> {
     private static final long IDLE_MILLIS = 1_000;
 
-    /** Thousands of objects may pass through a process in that time. */
+    /**
+     * The idle time of the delivery thread of a keyed object. It is short because thousands of objects may pass through
+     * a process within the normal idle time.
+     */
     private static final long KEYED_IDLE_MILLIS = 5;
 
     private static final long LONGEST_WAIT_SECONDS = 30;
@@ -50,7 +53,7 @@ public final class Delivery<T> {
     private final Environment environment;
     private final ThreadPoolExecutor thread;
 
-    /** Does the work instead if the object is shared; null otherwise. It outlasts the reloads of the object. */
+    /** The delegate that does the work if the object is shared; null otherwise. It survives reloads of the object. */
     private final @Nullable SharedDelivery<T> shared;
 
     /**
@@ -107,7 +110,8 @@ public final class Delivery<T> {
 
     private Thread thread(Object object, Runnable task) {
         Thread created = Daemons.create("reknit-outbox " + owner + "." + field, task);
-        created.setContextClassLoader(object.getClass().getClassLoader()); // The handler is the application's.
+        created.setContextClassLoader(object.getClass()
+                .getClassLoader()); // The handler is application code, so it needs the application's class loader.
         return created;
     }
 
@@ -120,7 +124,9 @@ public final class Delivery<T> {
         }
     }
 
-    /** Delivers the due messages of a shared object. Any other starts when it is loaded. */
+    /**
+     * Delivers the due messages of a shared object. For any other object, delivery starts when the object is loaded.
+     */
     public void resume() {
         if (shared != null) {
             shared.resume();
@@ -145,8 +151,8 @@ public final class Delivery<T> {
     }
 
     /**
-     * Returns when all messages are delivered, the handler has thrown, or it has taken too long. An interrupt ends the
-     * waiting, and is kept.
+     * Waits until all messages are delivered, the handler has thrown, or the time limit has passed. An interrupt ends
+     * the wait, and the interrupt flag is preserved.
      */
     public void await() {
         if (shared != null) {
@@ -165,7 +171,7 @@ public final class Delivery<T> {
         }
     }
 
-    /** The object was released: warns of messages that are left. */
+    /** Warns about undelivered messages after the object was released. */
     public void tellLeft() {
         int left = outbox.size();
         if (left > 0) {
@@ -213,7 +219,9 @@ public final class Delivery<T> {
         });
     }
 
-    /** Outwaits long atomic calls, because a delivery that is not recorded is repeated. */
+    /**
+     * Records an outcome. Keeps waiting during long atomic calls, because a delivery that is not recorded is repeated.
+     */
     private void record(Runnable outcome) {
         while (true) {
             try {

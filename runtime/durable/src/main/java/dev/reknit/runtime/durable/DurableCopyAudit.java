@@ -57,7 +57,7 @@ public final class DurableCopyAudit implements CopyAudit {
         return new Repository(List.copyOf(broken.values()), newest);
     }
 
-    /** The caller verifies the checksums, so checkpoints need not be read again. */
+    /** A view of a store that skips the contents of checkpoints, since the caller verifies their checksums. */
     private static final class HeadsOnly extends ForwardingStore {
         HeadsOnly(Store store) {
             super(store);

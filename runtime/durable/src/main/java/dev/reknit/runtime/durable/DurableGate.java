@@ -119,8 +119,8 @@ public final class DurableGate {
     }
 
     /**
-     * The subclass's fields cannot be saved, so changes must be rejected. Construction succeeds, since the object may
-     * be a proxy whose own state is never used.
+     * Makes an instance of an unwoven subclass reject changes, because its fields cannot be saved. Construction still
+     * succeeds, since the object may be a proxy whose own state is never used.
      */
     private void refuseChanges(Object self) {
         String why = "extends " + lookup.lookupClass().getName()

@@ -68,7 +68,7 @@ public record Identity(String name, @Nullable String key) {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    // Written out, since the generated methods take 20 ms to link.
+    // Written by hand, since the generated methods take 20 ms to link.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Identity that && name.equals(that.name) && Objects.equals(key, that.key);
@@ -79,7 +79,7 @@ public record Identity(String name, @Nullable String key) {
         return 31 * name.hashCode() + Objects.hashCode(key);
     }
 
-    /** {@code OrderBook "main"}. */
+    /** Returns the name and key, such as {@code OrderBook "main"}. */
     @Override
     public String toString() {
         return key == null ? name : name + " \"" + key + "\"";

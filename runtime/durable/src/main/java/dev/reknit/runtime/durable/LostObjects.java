@@ -84,8 +84,8 @@ public final class LostObjects {
 
     /**
      * Removes lost objects with their remaining checkpoints, so that they start empty when they are next constructed.
-     * For all other objects, it drops the references to missing checkpoints, and deletes the checkpoints that build on
-     * those.
+     * For all other objects, drops the references to missing checkpoints, and deletes the checkpoints that build on the
+     * missing ones.
      *
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be written
      */
@@ -153,7 +153,8 @@ public final class LostObjects {
         try {
             source = index.source(identity, index.leases().current());
         } catch (StoreCorruptException damagedBlock) {
-            return false; // Verification reports the pack, and its repair decides.
+            return false; // Verification reports the damaged pack, and repairing the pack shows whether the object is
+                          // lost.
         }
         return !source.isRecoverableFrom(source.base(source::isIntact));
     }

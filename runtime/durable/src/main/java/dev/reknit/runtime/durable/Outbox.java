@@ -59,7 +59,10 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
     private final Queue<T> messages;
     private final Queue<DeadLetter<T>> deadLetters;
 
-    /** Empty, or the count for the next message. A tracked collection rolls back without weaving; a field would not. */
+    /**
+     * Empty, or the number of failed attempts of the next message. This is a queue because a tracked collection rolls
+     * back without weaving, whereas a plain field would not.
+     */
     private final Queue<Integer> failedAttempts;
 
     @Ephemeral
@@ -223,7 +226,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
     }
 
     /**
-     * Returns all of the state, for a restore that must leave it as it is.
+     * Returns the queues that make up this outbox's state, for a restore that must leave the outbox unchanged.
      *
      * @hidden Internal; not part of the API.
      */
@@ -278,7 +281,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
         return handler;
     }
 
-    /** Null unless it was opened. */
+    /** Returns the delivery; null unless this outbox was opened. */
     @Nullable
     Delivery<T> delivery() {
         return delivery;

@@ -52,7 +52,7 @@ public final class ReadGate {
     /** The object that this thread is reading after it has synchronized. A read scope does not always hold the lock. */
     private static final ThreadLocal<@Nullable Object> READ = new ThreadLocal<>();
 
-    /** These read the local state, since collections and loggers call them. */
+    /** The methods that always read the local state, since collections and loggers call them. */
     private static final Set<String> LOCAL_NAMES = Set.of("toString", "hashCode", "equals");
 
     private final MethodHandles.Lookup lookup;

@@ -40,12 +40,15 @@ public final class ReplicaCheckpoints implements AutoCloseable {
 
     private final DurableStore store;
 
-    /** Reads which objects a store has. Closing this leaves the store open. */
+    /** Opens a store and reads the list of its objects. Closing this instance leaves the store open. */
     public ReplicaCheckpoints(String name, Store from, Environment environment) {
         store = DurableStore.open(name, from, environment, OtherStores.NONE, Compactor::new);
     }
 
-    /** Returns the hash of a saved state. It is not comparable to that of a state with other values in final fields. */
+    /**
+     * Returns the hash of a saved state. The hashes of two states are not comparable if their final fields have
+     * different values.
+     */
     public static StateHash hash(byte[] state) {
         ReplicaImage image = ReplicaImage.read(state);
         StateHash.Builder hash = new StateHash.Builder(image.notes());
@@ -70,8 +73,8 @@ public final class ReplicaCheckpoints implements AutoCloseable {
     }
 
     /**
-     * Returns all objects, each with whether it can be {@linkplain #read read}. The others have commands that only
-     * their class can replay.
+     * Returns all objects, each mapped to whether it can be {@linkplain #read read}. An unreadable object has commands
+     * that only its class can replay.
      */
     public Map<Member, Boolean> objects() {
         Map<Member, Boolean> all = new HashMap<>();
@@ -122,7 +125,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
         return new Saved(new ReplicaImage(hash, root, merged, FieldNotes.NONE, new byte[0]).bytes(), 0, later);
     }
 
-    /** Needs no lease, since nothing compacts this store. */
+    /** Returns the source from which an object is read. No lease is needed, since nothing compacts this store. */
     private ObjectSource source(Identity identity) {
         return store.contents().source(identity, store.contents().leases().current());
     }

@@ -27,10 +27,10 @@ public sealed interface ReplicaEvent extends ExtensionEvent {
      * @param object the name and the key
      * @param from the number of the replica that failed
      * @param to the number of the new primary
-     * @param reason how the former failed
+     * @param reason how the former primary failed
      * @param source the source of the new primary's state
      * @param replayed the number of replayed calls
-     * @param tookNanos how long it took from the failure until it could take the call, in nanoseconds
+     * @param tookNanos the time from the failure until the new primary could take the call, in nanoseconds
      */
     record Promoted(
             Site site, String object, int from, int to, String reason, String source, long replayed, long tookNanos)
@@ -59,7 +59,8 @@ public sealed interface ReplicaEvent extends ExtensionEvent {
     }
 
     /**
-     * Standbys cannot follow the primary as the annotation says. They get the state when it is needed.
+     * Standbys cannot follow the primary in the way that the annotation specifies. Instead they receive the state when
+     * it is needed.
      *
      * @param site the method, or the class
      * @param object the name and the key

@@ -32,10 +32,10 @@ public final class ReplicaStandIns {
     private final @Nullable ClassLoader loader;
     private final Environment environment;
 
-    /** By the name of the objects; empty if the class loader has no such durable class. */
+    /** The durable class for each object name; empty if the class loader has no such class. */
     private final Map<String, Optional<DurableClass>> classes = new ConcurrentHashMap<>();
 
-    /** By the name of the objects, a function from the key's text to a new instance; empty if it must not be used. */
+    /** For each object name, a function from the key's text to a new instance; empty if stand-ins must not be used. */
     private final Map<String, Optional<StandInFactories.Factory>> factories = new ConcurrentHashMap<>();
 
     /** Creates the stand-ins of a store. The loader finds classes that the application has not used yet. */
@@ -46,7 +46,7 @@ public final class ReplicaStandIns {
         this.environment = environment;
     }
 
-    /** Uses the class of an instance of the application for all objects of its name. */
+    /** Uses the class of an instance that the application has created for all objects with the same name. */
     public void learn(Replica replica) {
         if (replica instanceof ReplicatedObject object) {
             Optional<DurableClass> before = classes.put(object.type().name(), Optional.of(object.type()));
@@ -58,7 +58,10 @@ public final class ReplicaStandIns {
         }
     }
 
-    /** Initializes the class of an object and tries one stand-in, unless that was done. May wait for the store. */
+    /**
+     * Initializes the class of an object and tries to construct one stand-in, unless this was already done. May wait
+     * for the store.
+     */
     public void findClass(Member object, byte[] state) {
         if (factories.containsKey(object.name())) {
             return;
@@ -78,7 +81,10 @@ public final class ReplicaStandIns {
         }
     }
 
-    /** Initializes only a class that is annotated for this store, whatever the state names. */
+    /**
+     * Loads the class that a state names. Initializes the class only if it is annotated for this store, whichever class
+     * the state names.
+     */
     private Optional<DurableClass> load(Member object, byte[] state) {
         try {
             ReplicaImage image = ReplicaImage.read(state);

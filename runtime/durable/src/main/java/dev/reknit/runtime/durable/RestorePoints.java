@@ -46,7 +46,7 @@ public final class RestorePoints {
      * The result of a restore.
      *
      * @param objects the object, followed by the partners restored with it
-     * @param undo the object's state just before; restoring it restores the partners too
+     * @param undo the object's state just before the restore; restoring that state restores the partners too
      */
     public record Restored(List<Identity> objects, RestorePoint undo) {}
 

@@ -66,7 +66,7 @@ public final class StoreBackups {
     }
 
     /**
-     * Restores a store as a backup has it.
+     * Restores a store to its state in a backup.
      *
      * @param target an empty folder; an unfinished restore leaves it marked as damaged
      * @return the last position of the restored journal

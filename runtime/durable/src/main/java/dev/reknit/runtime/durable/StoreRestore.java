@@ -94,7 +94,10 @@ public final class StoreRestore {
         return List.copyOf(uncertain);
     }
 
-    /** Returns whether an object that was deleted near the restored moment may be absent, outdated or back. */
+    /**
+     * Returns whether an object that was deleted near the restored moment may be missing, be outdated, or have
+     * reappeared.
+     */
     public boolean isAffectedByDeletion() {
         return !isExact;
     }
@@ -116,7 +119,7 @@ public final class StoreRestore {
         }
     }
 
-    /** A store is never replaced by one that was already damaged when it was backed up. */
+    /** Refuses to replace a store by a backup of a store that was already damaged when it was backed up. */
     private void refuseDamaged(Backup backup, Folder files) throws IOException {
         boolean isReadable = keys != null || !StoreFiles.isEncrypted(files);
         if (backup.hasDamagedStore()
@@ -156,7 +159,10 @@ public final class StoreRestore {
         }
     }
 
-    /** Refuses a moment that follows records which damage has destroyed, unless the backup before it lacks them too. */
+    /**
+     * Refuses a moment if damage has destroyed records before it, unless the backup that precedes the moment lacks
+     * those records too.
+     */
     private void requireComplete(Archive archive, Timeline timeline) {
         NavigableMap<Long, Long> lost = new TreeMap<>(timeline.lostRecords().headMap(timeline.last(), true));
         lost.values().removeIf(each -> each <= timeline.packedUpTo());

@@ -74,14 +74,16 @@ public final class StoredStates {
     public StoredStates(Store store, Instant time, long position, @Nullable Identity only) {
         this.time = time;
         this.timeline = new Timeline(List.of(store), new StoreBackups.Moment(time, position), Set.of(), 0, only);
-        // A damaged log may end before the newest file. The highest position stands for undecided commits.
+        // A damaged log may end before the newest file. Long.MAX_VALUE is excluded, because that position stands for
+        // undecided commits.
         this.last = timeline.last() < store.durable() ? timeline.last() : Math.min(position, Long.MAX_VALUE - 1);
     }
 
     /**
-     * Passes on the states of some objects, in their order. Holds only a few in memory at a time.
+     * Passes the states of the given objects to a consumer, in the given order. Holds only a few states in memory at a
+     * time.
      *
-     * @throws dev.reknit.runtime.store.StoreException if a file that one needs is damaged
+     * @throws dev.reknit.runtime.store.StoreException if a file that a state needs is damaged
      */
     public void read(List<Identity> identities, Consumer<StoredState> to) {
         Map<Identity, Recipe> batch = new LinkedHashMap<>();
@@ -125,7 +127,7 @@ public final class StoredStates {
             try {
                 addGap(recipe(each), gaps);
             } catch (StoreCorruptException damaged) {
-                // The verification of the packs reports it.
+                // The verification of the packs reports the damage.
             }
         });
         return gaps;

@@ -18,7 +18,9 @@ public final class KnownRepository {
     private final Folder store;
     private final String prefix;
 
-    /** The file to use instead of one in the store, whose folder is deleted after each backup. */
+    /**
+     * For a temporary store, whose folder is deleted after each backup, the file to use instead of a file in the store.
+     */
     private final @Nullable Path beside;
 
     public KnownRepository(Folder store, boolean isTemporary, BackupTarget target) {
@@ -31,7 +33,7 @@ public final class KnownRepository {
                 : null;
     }
 
-    /** Returns the id; empty if this target was never used. */
+    /** Returns the repository's id; empty if this target was never used. */
     public String id() {
         try {
             byte[] bytes = beside == null ? SmallFiles.read(store, StoreLayout.REPOSITORY) : SharedFiles.read(beside);

@@ -10,7 +10,9 @@ public final class Baseline {
     public static final long NONE = -1;
 
     private enum State {
-        /** The store has nothing of the object. The next record has the whole state, even if nothing has changed. */
+        /**
+         * The store has no data of the object. The next record contains the whole state, even if nothing has changed.
+         */
         CONSTRUCTED,
 
         /** The saved state does not match the object's table of parts. The next record has the whole state. */
@@ -25,7 +27,7 @@ public final class Baseline {
     /** {@link #NONE} unless the state is {@code SAVED}. */
     private long position = NONE;
 
-    /** The position of a file that is durable, until {@link #adoptFile} takes it. */
+    /** The position of a durable checkpoint file, until {@link #adoptFile} adopts the file. */
     private volatile long writtenFile = NONE;
 
     /** Whether the saved state has changes that a call on another object may still roll back. */
@@ -42,7 +44,7 @@ public final class Baseline {
         return position != NONE;
     }
 
-    /** Returns whether the store may have nothing of the object. Called by any thread. */
+    /** Returns whether the store may have no data of the object. Called by any thread. */
     public boolean isConstructed() {
         return state == State.CONSTRUCTED;
     }
@@ -63,7 +65,7 @@ public final class Baseline {
         state = State.CONSTRUCTED;
     }
 
-    /** Builds on a position from now on; with {@link #NONE}, on nothing. */
+    /** Makes later records build on the state at a position, or on no state if the position is {@link #NONE}. */
     void moveTo(long saved) {
         position = saved;
         State next = saved == NONE ? State.DETACHED : State.SAVED;
@@ -98,9 +100,9 @@ public final class Baseline {
     }
 
     /**
-     * Builds on the file that was written, unless a record is newer.
+     * Makes later records build on the file that was written, unless a record is newer than the file.
      *
-     * @return whether no reader can apply later records without that file
+     * @return whether readers need that file in order to apply later records
      */
     boolean adoptFile() {
         long file = writtenFile;

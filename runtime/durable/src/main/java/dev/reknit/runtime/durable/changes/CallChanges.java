@@ -19,13 +19,19 @@ public final class CallChanges implements ChangedObjects {
 
     private Source source = Source.ORDINARY;
 
-    /** Whether the entries that are being read have a change. */
+    /** Whether the entries that are being read contain a change. */
     private boolean any;
 
-    /** Whether an earlier reading has found a change of the running call. A compared part looks unchanged the next time. */
+    /**
+     * Whether an earlier read has found a change of the running call. This is remembered because a part that was
+     * compared looks unchanged the next time.
+     */
     private boolean anySoFar;
 
-    /** The code that has written the entries, which decides what the copies of untracked parts among them mean. */
+    /**
+     * The code that wrote the undo log entries. It determines how copies of untracked parts among the entries are
+     * interpreted.
+     */
     public interface Source {
         /** A call whose changes are saved as values. */
         Source ORDINARY = new Source() {};
@@ -40,13 +46,13 @@ public final class CallChanges implements ChangedObjects {
             return true;
         }
 
-        /** A copied part has changed. */
+        /** Called when a copied part has changed. */
         default void changedCopy(Object part) {}
 
-        /** An object was copied that was never saved. */
+        /** Called when an object that was never saved has been copied. */
         default void copiedUnsaved(Object object) {}
 
-        /** Unwoven code has changed a part that the next call would have compared. */
+        /** Called when unwoven code has changed a part that the next call would have compared. */
         default void touchedCompared(Object part) {}
     }
 
@@ -56,14 +62,17 @@ public final class CallChanges implements ChangedObjects {
         this.watchList = watchList;
     }
 
-    /** Reads the entries of a call that is within no other call on the object; returns whether it has changed anything. */
+    /** Reads the entries of an outermost call on the object, and returns whether the call has changed anything. */
     public boolean readOutermost(Source of, UndoLog log, int from) {
         boolean changed = read(of, log, from) || anySoFar;
         anySoFar = false;
         return changed;
     }
 
-    /** Reads the entries of a call within another call on the object; returns whether it has changed anything. */
+    /**
+     * Reads the entries of a call that is nested in another call on the object, and returns whether the nested call has
+     * changed anything.
+     */
     public boolean readInner(Source of, UndoLog log, int from) {
         boolean changed = read(of, log, from);
         anySoFar |= changed;
@@ -97,7 +106,7 @@ public final class CallChanges implements ChangedObjects {
         return any;
     }
 
-    /** Storing a reference costs a fence with most collectors. */
+    /** Sets the source only if it differs, because storing a reference costs a fence with most garbage collectors. */
     private void use(Source next) {
         if (source != next) {
             source = next;
@@ -190,7 +199,10 @@ public final class CallChanges implements ChangedObjects {
         }
     }
 
-    /** Also notifies the other durable objects that may have the part, since their own calls do not know of its change. */
+    /**
+     * Returns whether a changed object may be a part of this state. Also notifies the other durable objects that may
+     * contain the part, since their own calls do not see the change.
+     */
     private boolean isOurs(Object object) {
         table.keeper().notifyOthers(object);
         if (!(object instanceof Marked marked) || table.keeper().keeps(marked)) {
@@ -198,7 +210,7 @@ public final class CallChanges implements ChangedObjects {
         }
         if (Keeper.isShared(marked)) {
             if (table.isKnown(marked)) {
-                // The part has come back, or the call has changed it in its new owner.
+                // The part has returned to this state, or the call has changed it in its new owner.
                 pending.outsideWrites().addShared(marked);
                 any = true;
             }

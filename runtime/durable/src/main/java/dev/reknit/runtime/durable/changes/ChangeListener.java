@@ -1,19 +1,28 @@
 package dev.reknit.runtime.durable.changes;
 
-/** Learns of the changes that no call reports, and sees that they get saved. Called by any thread. */
+/** Is notified of the changes that no call reports, and ensures that they are saved. Called by any thread. */
 public interface ChangeListener {
-    /** The state was changed outside of calls. Must not block. */
+    /** Called when the state was changed outside of calls. Must not block. */
     void changedOutside();
 
-    /** A caller holds an untracked part, so the {@link WatchList} has to be compared soon. Must not block. */
+    /**
+     * Called when a caller holds an untracked part, so that the {@link WatchList} has to be compared soon. Must not
+     * block.
+     */
     void partWatched();
 
-    /** A call on another object has rolled back parts of this state, and has no scope open any more. May block. */
+    /**
+     * Called when a call on another object has rolled back parts of this state, and no longer has an open scope. May
+     * block.
+     */
     void rolledBackByAnother();
 
-    /** A background audit has found a reflective write, so a checkpoint is due. */
+    /** Called when a background audit has found a reflective write, so that a checkpoint is due. */
     void checkpointNeeded();
 
-    /** Returns whether the object gets no checkpoint files, so that its whole state belongs in the journal at times. */
+    /**
+     * Returns whether the object gets no checkpoint files, so that its whole state has to be written to the journal
+     * from time to time.
+     */
     boolean isPacked();
 }

@@ -36,8 +36,8 @@ public final class ChangedParts implements ChangedObjects {
     private @Nullable FewChanges few;
 
     /**
-     * More parts, which move to {@link #objects} only on demand. Those of a checkpoint are rarely looked up, and calls
-     * would wait for the hashing.
+     * Further parts, which move to {@link #objects} only on demand. The parts of a checkpoint are rarely looked up, and
+     * calls would have to wait while they are hashed.
      */
     private List<Object> unsorted = List.of();
 
@@ -61,7 +61,7 @@ public final class ChangedParts implements ChangedObjects {
         return objects != null && objects.isEmpty() && unsorted.isEmpty() && (few == null || few.isEmpty());
     }
 
-    /** Returns true also if the set stands for all parts. */
+    /** Returns whether a part is in this set. Always true if the set stands for all parts. */
     public boolean has(Object object) {
         if (objects == NONE) {
             return few != null && few.has(object);
@@ -157,7 +157,7 @@ public final class ChangedParts implements ChangedObjects {
             return;
         }
         if (keys == null) {
-            keys = new LinkedHashSet<>(); // In the order in which they came into the collection.
+            keys = new LinkedHashSet<>(); // Keeps the keys in the order in which they were added to the collection.
             objects.put(collection, keys);
         }
         if (keys.add(token)) {
@@ -232,7 +232,10 @@ public final class ChangedParts implements ChangedObjects {
         unsorted = List.of();
     }
 
-    /** Encodes the changes; with {@code keepsOrder}, so that small hash tables recover their iteration order. */
+    /**
+     * Encodes the changes. If {@code keepsOrder} is true, small hash tables are encoded so that recovery restores their
+     * iteration order.
+     */
     public void writeTo(GraphEncoding encoding, boolean keepsOrder) {
         if (objects == NONE && (few == null || !keepsOrder)) {
             if (few != null) {

@@ -11,7 +11,10 @@ import dev.reknit.runtime.state.collections.Shown;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the undo log which objects are parts of a state, so that it copies those before unwoven code gets them. */
+/**
+ * Tells the undo log which objects are parts of a state, so that the log copies these parts before they are passed to
+ * unwoven code.
+ */
 final class DurableParts extends StateParts {
     private final ObjectTable table;
     private final PendingChanges pending;

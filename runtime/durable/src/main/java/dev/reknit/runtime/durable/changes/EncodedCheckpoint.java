@@ -23,7 +23,7 @@ public final class EncodedCheckpoint {
         return this;
     }
 
-    /** Empties it for the next commit. */
+    /** Empties this checkpoint for reuse by the next commit. */
     public void restart() {
         records.clear();
         encoding.restart();

@@ -11,6 +11,9 @@ public interface JournalMode {
     /** Returns how many journaled calls have returned since the object was constructed. */
     long count();
 
-    /** A rollback has restored the entries of a hash table, but not their order. Called with the object's lock held. */
+    /**
+     * Called when a rollback has restored the entries of a hash table, but not their order. The caller holds the
+     * object's lock.
+     */
     default void reordered(Object hashTable) {}
 }

@@ -45,7 +45,9 @@ public final class LogVolume {
         return imageBytes != 0 ? imageBytes : stateBytes;
     }
 
-    /** Returns {@link #stateBytes} and a share of the later changes, many of which overwrite each other. Needs no lock. */
+    /**
+     * Returns {@link #stateBytes} and a share of the later changes, many of which overwrite each other. Needs no lock.
+     */
     public long estimatedStateBytes() {
         return stateBytes() + bytes / 4;
     }
@@ -84,7 +86,9 @@ public final class LogVolume {
         bytes = 0;
     }
 
-    /** Returns whether a full checkpoint is cheaper than to remember the changed parts for an incremental one. */
+    /**
+     * Returns whether a full checkpoint is cheaper than remembering the changed parts for an incremental checkpoint.
+     */
     public boolean exceedsState() {
         return bytes > 2 * stateBytes + SMALL;
     }

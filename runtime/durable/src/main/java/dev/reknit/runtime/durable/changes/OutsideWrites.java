@@ -10,7 +10,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Queues the writes that threads report without the object's lock, until a holder of the lock takes them. Thread-safe. */
+/**
+ * Queues the writes that threads report without the object's lock, until a holder of the lock takes them. Thread-safe.
+ */
 final class OutsideWrites {
     /** Beyond this number of keys, a collection is reported as a whole. */
     private static final int MAX_KEYS = 1 << 16;
@@ -29,12 +31,12 @@ final class OutsideWrites {
 
     private volatile boolean anyShared;
 
-    /** Whether there were writes that cannot be named, so that the whole state has to be saved. */
+    /** Whether there were writes to unknown parts, so that the whole state has to be saved. */
     private volatile boolean incomplete;
 
     private record Entry(Object collection, @Nullable Object key) {}
 
-    /** Adds an object. Without memory for that, the queue is incomplete. */
+    /** Adds an object. If memory is exhausted, marks the queue as incomplete instead. */
     void add(Object object) {
         if (!offer(object)) {
             incomplete = true;
@@ -72,7 +74,7 @@ final class OutsideWrites {
         incomplete = true;
     }
 
-    /** Returns whether no named write is queued. */
+    /** Returns whether no write to a known part is queued. */
     boolean isEmpty() {
         return (!any || written.isEmpty()) && !anyShared;
     }

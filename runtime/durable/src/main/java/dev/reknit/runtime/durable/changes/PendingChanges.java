@@ -37,15 +37,15 @@ public final class PendingChanges {
     private static final AtomicReferenceFieldUpdater<PendingChanges, Unlogged> UNLOGGED =
             AtomicReferenceFieldUpdater.newUpdater(PendingChanges.class, Unlogged.class, "unlogged");
 
-    /** Where the changes are that no journaled call has made, and that no journal record has. */
+    /** The location of the changes that were not made by a journaled call and are not in any journal record. */
     private enum Unlogged {
-        /** There are none: recovery reaches the state in memory. */
+        /** There are no such changes: recovery reaches the state that is in memory. */
         NONE,
 
-        /** All are in the checkpoint file that is being written, and that may still fail. */
+        /** All such changes are in the checkpoint file that is being written, and the write may still fail. */
         IN_PENDING_FILE,
 
-        /** Some are only in memory. Any thread may set this. */
+        /** Some such changes are only in memory. Any thread may set this. */
         IN_MEMORY
     }
 
@@ -67,7 +67,10 @@ public final class PendingChanges {
     final Consumer<Object> foundOutside = this::foundOutside;
     private final BiConsumer<Object, @Nullable Object> reportedKey = this::addKey;
 
-    /** Stands for all parts until the first save: single parts would keep an abandoned object reachable. */
+    /**
+     * Stands for all parts until the first save, because references to individual parts would keep an abandoned object
+     * reachable.
+     */
     private ChangedParts changed = ChangedParts.everything();
 
     private ChangedParts logged = ChangedParts.nothing();
@@ -132,7 +135,7 @@ public final class PendingChanges {
         changed = ChangedParts.everything();
     }
 
-    /** Notes that the object has got a whole new state, or one that may differ from the journal in any part. */
+    /** Notes that the object's state was replaced as a whole, or may differ from the journal in any part. */
     public void replaced() {
         drift.strayed();
         changedAnything();
@@ -158,13 +161,13 @@ public final class PendingChanges {
         }
     }
 
-    /** Notes that the journal has lost changes that cannot be named. Called by any thread. */
+    /** Notes that the journal has lost changes to unknown parts. Called by any thread. */
     public void lostUnknown() {
         unlogged = Unlogged.IN_MEMORY;
         outsideWrites.addUnknown();
     }
 
-    /** Notes a change that the next checkpoint file must have. */
+    /** Notes a change that the next checkpoint file must include. */
     public void markFileStale() {
         // Every call gets here, and a volatile write costs as much as a lock.
         if (lastFile != LastFile.STALE) {
@@ -172,7 +175,7 @@ public final class PendingChanges {
         }
     }
 
-    /** Notes a change that the journal lacks, too. */
+    /** Notes a change that both the last checkpoint file and the journal lack. */
     public void markUnlogged() {
         markFileStale();
         markPossiblyUnlogged();
@@ -186,8 +189,8 @@ public final class PendingChanges {
     }
 
     /**
-     * Notes that a part is as it was last encoded. If that was for the file under way, the file may have a change that
-     * nothing has detected.
+     * Notes that a part is unchanged since it was last encoded. If it was last encoded for the file that is being
+     * written, that file may contain a change that nothing has detected.
      */
     void foundUnchanged(Object part) {
         if (underWay.has(part)) {
@@ -212,12 +215,12 @@ public final class PendingChanges {
         return lastFile == LastFile.STALE;
     }
 
-    /** Returns whether a checkpoint is known to be needed, and will have the whole state. */
+    /** Returns whether a checkpoint is known to be needed, and will contain the whole state. */
     boolean isAllChanged() {
         return outsideWrites.hasUnknown() || (isFileStale() && !changed.isKnown());
     }
 
-    /** Returns whether a checkpoint is known to be needed, and will have a part. */
+    /** Returns whether a checkpoint is known to be needed, and will contain the given part. */
     boolean isKnownToBeChanged(Object part) {
         return (isFileStale() || baseline.isSaved()) && changed.has(part);
     }
@@ -227,7 +230,7 @@ public final class PendingChanges {
         return changed.has(part) || logged.has(part);
     }
 
-    /** Returns the changes that are saved nowhere. */
+    /** Returns the changes that are not saved anywhere yet. */
     public ChangedParts changed() {
         return changed;
     }
@@ -237,7 +240,7 @@ public final class PendingChanges {
         return logged;
     }
 
-    /** Returns the changes that only the file has that is being written. */
+    /** Returns the changes that are only in the file that is being written. */
     public ChangedParts underWay() {
         return underWay;
     }
@@ -256,7 +259,7 @@ public final class PendingChanges {
 
     // ---- transitions
 
-    /** Starts from a recovered state; {@code inJournal} if the newest file has an older one. */
+    /** Starts from a recovered state. {@code inJournal} is true if the newest checkpoint file has an older state. */
     void recoveredAt(long position, boolean inJournal) {
         baseline.moveTo(position);
         changed = ChangedParts.nothing();
@@ -283,7 +286,10 @@ public final class PendingChanges {
         logged.add(encoded);
         changed.clear();
         if (!underWay.isEmpty()) {
-            underWay = ChangedParts.nothing(); // Not cleared: the task that writes the file may have the same set.
+            underWay =
+                    ChangedParts
+                            .nothing(); // Replaced instead of cleared, because the task that writes the file may hold
+                                        // the same set.
         }
         if (unlogged != Unlogged.NONE) {
             unlogged = Unlogged.NONE;
@@ -304,18 +310,18 @@ public final class PendingChanges {
         return taken;
     }
 
-    /** Notes that the file under way has the whole state. */
+    /** Notes that the file that is being written contains the whole state. */
     void allUnderWay() {
         underWay = ChangedParts.everything();
     }
 
-    /** Notes that the file under way is durable. */
+    /** Notes that the file that was being written is now durable. */
     void fileAdopted() {
         underWay = ChangedParts.nothing();
         UNLOGGED.compareAndSet(this, Unlogged.IN_PENDING_FILE, Unlogged.NONE);
     }
 
-    /** Returns the contents of a file that was not written to the changes. */
+    /** Marks the contents of a file as changed again, because the file was not written. */
     void fileFailed(ChangedParts taken, List<Object> encoded) {
         changed.add(taken);
         changed.add(encoded);

@@ -40,7 +40,7 @@ final class PendingVerifications {
         ofFile = comparison;
     }
 
-    /** Called by any thread. */
+    /** Returns whether the last file still has to be verified. Called by any thread. */
     boolean hasFile() {
         return ofFile != null;
     }
@@ -56,7 +56,7 @@ final class PendingVerifications {
         return !hasFile();
     }
 
-    /** Passes on the parts that differ from the last record. */
+    /** Passes the parts that differ from the last record to a consumer. */
     void verifyRecord(Consumer<Object> found) {
         SecondLook comparison = ofRecord;
         if (comparison != null) {
@@ -71,7 +71,8 @@ final class PendingVerifications {
     }
 
     /**
-     * For a tracked part, the comparison is also a fallback that would hide a missing barrier from strict verification.
+     * Verifies only the untracked parts. For a tracked part, the comparison would act as a fallback, and hide a missing
+     * barrier from strict verification.
      */
     private void verifyUntracked(SecondLook comparison, Consumer<Object> found) {
         comparison.lookAtKeys((collection, key) -> {});
@@ -82,7 +83,10 @@ final class PendingVerifications {
         });
     }
 
-    /** Passes on the parts that differ from the last file, except those that the journal has had since. */
+    /**
+     * Passes the parts that differ from the last file to a consumer, except the parts that have been written to the
+     * journal since.
+     */
     void verifyFile(long bytes, Consumer<Object> found) {
         SecondLook comparison = ofFile;
         if (comparison != null) {

@@ -19,18 +19,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when one state is {@linkplain Audit audited} for writes by reflection, which bypass all barriers.
  *
- * <p>A checkpoint replaces the calls before it, so ideally each one would have an audit. But an audit takes time
- * proportional to the state. So a checkpoint has one if that is cheap, if it is the final checkpoint, or if the state is
- * <i>suspect</i>: the weaver has seen that its methods reach reflection, or an audit of any object of its class has found
- * a write. Otherwise a thread of the store audits the state later, in steps, and an event reports that.
+ * <p>A checkpoint replaces the calls before it, so ideally each checkpoint would be audited. But an audit takes time
+ * proportional to the state. So a checkpoint is audited only if the audit is cheap, if it is the final checkpoint, or
+ * if the state is <i>suspect</i>: the weaver has seen that its methods reach reflection, or an audit of any object of
+ * its class has found a write. Otherwise a thread of the store audits the state later, in steps, and an event reports
+ * this.
  *
  * <p>Guarded by the object's lock, unless stated otherwise.
  */
 final class ReflectedWrites {
-    /** The {@linkplain Audit#work work} that is cheap beside a journal record. */
+    /** The amount of {@linkplain Audit#work work} that is cheap compared with writing a journal record. */
     private static final long TINY = 1 << 13;
 
-    /** The work that is cheap beside a checkpoint file: some 10,000 objects. */
+    /** The amount of work that is cheap compared with writing a checkpoint file: about 10,000 objects. */
     private static final long SMALL = 1 << 21;
 
     private static final long ALL = Long.MAX_VALUE;
@@ -50,7 +51,10 @@ final class ReflectedWrites {
     /** The number of journaled calls at the last audit that was made in one step. */
     private long calls = -1;
 
-    /** Doubles with each background audit, because calls wait while it reads the largest collection. */
+    /**
+     * The delay before a background audit. It doubles with each such audit, because calls wait while the audit reads
+     * the largest collection.
+     */
     private long delayNanos = FIRST_DELAY_NANOS;
 
     private @Nullable Cancellable timer;
@@ -76,7 +80,10 @@ final class ReflectedWrites {
         }
     }
 
-    /** Audits the state for a journal record. A difference proves no reflection here: an open scope may have written it. */
+    /**
+     * Audits the state for a journal record. Here a difference does not prove a reflective write, because an open scope
+     * may have made the change.
+     */
     void beforeRecord() {
         JournalMode mode = binding.mode();
         // A record with just the effects of one call replaces no earlier call.
@@ -129,7 +136,10 @@ final class ReflectedWrites {
         return done;
     }
 
-    /** Returns whether the audit is done. It needs current fingerprints, so the pending verifications come first. */
+    /**
+     * Advances an audit, and returns whether it is done. The audit needs current fingerprints, so the pending
+     * verifications run first.
+     */
     private boolean advance(Audit audit, long verifiedBytes, long maxWork, Consumer<Object> found) {
         return watchList.suspend(() -> {
             if (!verifications.advance(verifiedBytes)) {
@@ -197,7 +207,10 @@ final class ReflectedWrites {
         }
     }
 
-    /** A later checkpoint schedules another audit, since this one may already have passed its changes. */
+    /**
+     * Clears the timer, so that a later checkpoint schedules another audit. The running audit may already have passed
+     * the parts that change before that checkpoint.
+     */
     private synchronized void elapsed() {
         timer = null;
         delayNanos = Math.min(MAX_DELAY_NANOS, 2 * delayNanos);

@@ -6,7 +6,7 @@ package dev.reknit.runtime.durable.changes;
 public final class ReplicaDrift {
     private volatile boolean strayed;
 
-    /** Whether the other replicas have made the running call, too. */
+    /** Whether the other replicas have also executed the running call. */
     private boolean repeated;
 
     /** Whether this replica runs a call of the proxy, so that comparisons find the changes of that call. */

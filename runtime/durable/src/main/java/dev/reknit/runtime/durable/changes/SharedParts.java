@@ -9,16 +9,18 @@ import java.util.Set;
 /**
  * Decides whether a changed part that another durable object has taken over is still in this state.
  *
- * <p>A commit that meets a part of another object takes it over, and that object stays a {@linkplain Keeper sharer}: only
- * a search of its state distinguishes a moved part from a shared one. The search is put off until the part changes, and
- * is made under the sharer's own lock, by its next commit or checkpoint. A part that it reaches is shared, and saved by
- * both. Any other is released, and costs nothing from then on.
+ * <p>A commit that encounters a part of another object takes the part over, and the other object remains a
+ * {@linkplain Keeper sharer}, because only a search of its state can distinguish a moved part from a shared one. The
+ * search is deferred until the part changes, and is made under the sharer's own lock, by its next commit or checkpoint.
+ * A part that the search reaches is shared, and both objects save it. Any other part is released, and costs nothing
+ * from then on.
  */
 final class SharedParts {
     private SharedParts() {}
 
     /**
-     * Adds the queued parts that the state still has to the changes, and releases the others. The caller holds the lock.
+     * Adds the queued parts that the state still has to the changes, and releases the others. The caller holds the
+     * lock.
      *
      * @return whether the search has found parts unreachable, which a rollback may restore
      */

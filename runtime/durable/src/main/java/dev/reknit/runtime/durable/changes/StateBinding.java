@@ -3,15 +3,15 @@ package dev.reknit.runtime.durable.changes;
 import dev.reknit.runtime.durable.context.ObjectContext;
 
 /**
- * Ties a state to the durable object that it belongs to. This is no constant, because a replica takes its state along
- * when it is promoted. Read by any thread.
+ * Ties a state to the durable object that it belongs to. The binding can change, because a replica takes its state
+ * along when it is promoted. Read by any thread.
  */
 final class StateBinding {
     private volatile ObjectContext object;
     private volatile JournalMode mode;
     private volatile ChangeListener listener;
 
-    /** Whether the object has got another state. */
+    /** Whether the object has replaced this state with another. */
     private volatile boolean retired;
 
     StateBinding(ObjectContext object, JournalMode mode, ChangeListener listener) {

@@ -49,16 +49,21 @@ public final class UnsavedState implements ObjectTable.Listener {
     private final ReflectedWrites reflected;
     private final LogVolume volume = new LogVolume();
 
-    /** The buffers of the last record, unless they are large. It is verified before they are overwritten. */
+    /**
+     * The buffers of the last record, unless they are large. The record is verified before the buffers are overwritten.
+     */
     private @Nullable EncodedCheckpoint reusable;
 
-    /** An object that is loaded for one call would never reuse its buffers, so the first ones are dropped. */
+    /**
+     * Whether a record has been encoded. The buffers of the first record are dropped, because an object that is loaded
+     * for one call would never reuse them.
+     */
     private boolean hasEncodedRecord;
 
     /** The last part number before the record whose outcome is still open. */
     private long numberedBefore = Long.MAX_VALUE;
 
-    /** Whether the last search for shared parts has found some unreachable. */
+    /** Whether the last search for shared parts found some of them unreachable. */
     private boolean droppedShared;
 
     public UnsavedState(ObjectContext object, JournalMode mode, ChangeListener listener) {
@@ -96,7 +101,7 @@ public final class UnsavedState implements ObjectTable.Listener {
         table.lookAtNew();
     }
 
-    /** Encoding a part starts its tracking; the bytes are discarded. */
+    /** Starts tracking the unsaved parts by encoding them. The encoded bytes are discarded. */
     private void trackUnsaved(Object self) {
         long last = table.last();
         GraphEncoding encoding = new GraphEncoding(table, (type, bytes, length) -> {}, !hasCheckpoint());
@@ -104,7 +109,7 @@ public final class UnsavedState implements ObjectTable.Listener {
             encoding.root(self);
             pending.changed().writeTo(encoding, true);
         } catch (StateCaptureException unsaveable) {
-            // The first checkpoint reports it. The parts that were not reached stay untracked.
+            // The first checkpoint reports the failure. The parts that were not reached stay untracked.
         }
         if (!hasCheckpoint()) {
             table.beginAnew();
@@ -191,12 +196,14 @@ public final class UnsavedState implements ObjectTable.Listener {
     /** Collects the changes of a journaled call that is about to commit, whose entries begin at {@code from}. */
     public void collect(UndoLog log, int from) {
         calls.read(CallChanges.Source.ORDINARY, log, from);
-        verifications.verifyRecord(pending.found); // First, since it takes the fingerprints that are compared next.
+        verifications.verifyRecord(
+                pending.found); // Verify the record first, because that takes the fingerprints that are compared next.
         compareAfterCall(pending.found);
     }
 
     /**
-     * Compares the untracked parts that a call or an atomic unit may have changed through a reference from before.
+     * Compares the untracked parts that a call or an atomic unit may have changed through a reference that it obtained
+     * earlier.
      *
      * @return whether a caller holds an object that may be a new part, which cannot be compared
      */
@@ -336,7 +343,10 @@ public final class UnsavedState implements ObjectTable.Listener {
         return fresh;
     }
 
-    /** Notes that the journal has a record, which ends at a position. An empty record has that of the baseline. */
+    /**
+     * Notes that a record was appended to the journal and ends at a position. An empty record has the position of the
+     * baseline.
+     */
     public void recordAppended(EncodedCheckpoint record, long position) {
         numberedBefore = Long.MAX_VALUE;
         if (position != baseline().position()) {
@@ -398,7 +408,7 @@ public final class UnsavedState implements ObjectTable.Listener {
         pending.restored(contents);
     }
 
-    /** Builds on nothing from now on, so that the next record or file has the whole state. */
+    /** Discards the baseline, so that the next record or file contains the whole state. */
     public void forgetSaved() {
         table.beginAnew();
         baseline().moveTo(Baseline.NONE);
@@ -406,7 +416,7 @@ public final class UnsavedState implements ObjectTable.Listener {
 
     // ---- checkpoint files
 
-    /** Returns whether {@link #findChanges} may find any, other than by an audit. Called by any thread. */
+    /** Returns whether {@link #findChanges} may find any changes, other than by an audit. Called by any thread. */
     public boolean mayHaveChanged() {
         return pending.isFileStale()
                 || pending.outsideWrites().hasUnknown()
@@ -485,7 +495,7 @@ public final class UnsavedState implements ObjectTable.Listener {
     /**
      * Encodes a file that was begun.
      *
-     * @param changes those that were taken; null for the whole state
+     * @param changes the changes that were taken for the file; null for the whole state
      * @param base the position of the file that the changes build on; 0 for the whole state
      * @param inJournal whether the journal has the same state
      */
@@ -513,7 +523,10 @@ public final class UnsavedState implements ObjectTable.Listener {
         }
     }
 
-    /** Another thread may have added parts between the record and the file. The next record has to have them. */
+    /**
+     * Marks the parts that another thread has added between the record and the file as changed, because the next record
+     * has to contain them.
+     */
     private void addNumberedAfter(long lastLogged, List<Object> encoded) {
         if (table.last() > lastLogged) {
             encoded.stream()
@@ -564,7 +577,10 @@ public final class UnsavedState implements ObjectTable.Listener {
         binding.retire();
     }
 
-    /** Replaces the equal state of the primary. Their parts have other numbers, so the whole state is saved next. */
+    /**
+     * Takes over from the primary's state, which is equal to this one. The two states number their parts differently,
+     * so the whole state is saved next.
+     */
     public void succeed(UnsavedState primary) {
         forgetSaved();
         pending.changedAnything();
