@@ -214,7 +214,7 @@ public final class ProcessLease implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException unreachable) {
-            // If the release fails, the lease expires by itself.
+            // The database is unreachable, so the lease is left to expire.
         }
     }
 }

@@ -145,8 +145,8 @@ public final class DecisionTables {
     }
 
     /**
-     * Returns the key of a connection's database. It includes the user only in PostgreSQL, whose default schema depends
-     * on the user. MySQL's driver would need a round trip to name the user.
+     * Returns the key of a connection's database: the URL and the user, because PostgreSQL's default schema depends on
+     * the user. MySQL uses the catalog instead, since its driver would need a round trip to name the user.
      */
     private static String key(Connection connection) throws SQLException {
         DatabaseMetaData about = connection.getMetaData();
