@@ -138,7 +138,7 @@ public sealed interface ClusterEvent extends ExtensionEvent {
         }
     }
 
-    /** The call of the entry {@code index} was skipped. */
+    /** The call in the log entry {@code index} was skipped. */
     record Skipped(String store, String member, String object, long index) implements ClusterEvent {
         @Override
         public EventCode eventCode() {

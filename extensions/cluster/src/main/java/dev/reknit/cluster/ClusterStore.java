@@ -61,8 +61,8 @@ import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This process as a member of a Raft group, whose log has the calls on all objects of one store. It assembles the
- * member, and runs its periodic tasks.
+ * This process as a member of a Raft group, whose log contains the calls on all objects of one store. This class
+ * assembles the member, and runs its periodic tasks.
  */
 final class ClusterStore implements ReplicatedStore {
     private final Environment environment = Environment.current();
@@ -222,7 +222,8 @@ final class ClusterStore implements ReplicatedStore {
 
     private boolean maintainMembers() throws IOException {
         List<Report> all = reports.all();
-        // After lost packets, TCP and gRPC back off for up to two minutes, and Ratis sets no keepalive.
+        // Reconnect to members that answer again. After packet loss, TCP and gRPC back off for up to two minutes, and
+        // Ratis sets no keepalive.
         all.stream()
                 .filter(each -> each.answers() && !monitor.reaches(each.peer()))
                 .forEach(each -> node.reconnect(each.peer()));
@@ -238,7 +239,10 @@ final class ClusterStore implements ReplicatedStore {
         return health.isReady();
     }
 
-    /** Waits for readiness or an outage, because a member that lags may not have the current membership yet. */
+    /**
+     * Compares the configured member list with the actual membership. The check is deferred until this member is ready
+     * or has an outage, because a lagging member may not know the current membership yet.
+     */
     private void checkMemberList() {
         if (!memberListChecked
                 && node.member() != null
@@ -447,7 +451,7 @@ final class ClusterStore implements ReplicatedStore {
         }
     }
 
-    /** {@code member a of store default}. */
+    /** Returns a description such as {@code member a of store default}. */
     @Override
     public String toString() {
         return "member " + settings.self() + " of store " + settings.name();

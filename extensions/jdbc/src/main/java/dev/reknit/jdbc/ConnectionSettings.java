@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The properties that select the database of a store or of the locks.
  *
- * @param prefix of their keys, with the last dot
- * @param values by the last word of the key; empty if not set
+ * @param prefix the prefix of the property keys, including the final dot
+ * @param values returns a property's value, given the last word of its key; empty if the property is not set
  */
 record ConnectionSettings(
         String prefix,
@@ -80,7 +80,9 @@ record ConnectionSettings(
         return all.connections(found);
     }
 
-    /** {@code DriverManager} would not look in the application's class loader. */
+    /**
+     * Finds the driver for a URL without {@code DriverManager}, which would not look in the application's class loader.
+     */
     private Driver driver(String url) {
         String name = values.apply(DRIVER);
         List<Driver> drivers = Parts.of(Driver.class, loader);

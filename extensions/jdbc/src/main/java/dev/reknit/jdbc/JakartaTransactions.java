@@ -55,7 +55,9 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
     private final TransactionManager manager;
     private final TransactionSource database;
 
-    /** The transaction that each thread last began or resumed here. Only the manager knows whether it is still current. */
+    /**
+     * The transaction that each thread last began or resumed here. Only the manager knows whether it is still current.
+     */
     private final ThreadLocal<@Nullable Begun> latest = new ThreadLocal<>();
 
     private final Map<Transaction, Begun> suspended = new ConcurrentHashMap<>();
@@ -94,7 +96,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
         return own != null && !own.isShown() && !own.isEnding();
     }
 
-    /** As {@link #own}, but throws for a transaction that only an atomic method has begun. */
+    /** Like {@link #own}, but throws if the transaction was begun implicitly by an atomic method. */
     private @Nullable ManagedTransaction shown() throws SystemException {
         if (isHidden()) {
             throw new IllegalStateException("this thread has begun no transaction");
@@ -238,7 +240,10 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
             }
         }
 
-        /** The commit needs this connection for the decision row, and must not wait for it with objects locked. */
+        /**
+         * Enlists the database now. The commit needs this connection for the decision row, and must not wait for a
+         * connection while objects are locked.
+         */
         private void enlistDatabase() {
             try {
                 checkEnlisting();
@@ -270,7 +275,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
                     return own.connection(source, opener);
                 }
                 if (unit == null || unit.outer() instanceof ManagedTransaction) {
-                    return opener.open(); // With a unit, the application has suspended its transaction.
+                    return opener.open(); // If there is a unit, the application has suspended the unit's transaction.
                 }
                 if (status != Status.STATUS_NO_TRANSACTION) {
                     throw foreign();

@@ -17,14 +17,16 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides connections by a deadline. Neither drivers nor pools accept one, so background threads open connections, and
- * a caller takes the first that is opened or returned. Those threads also belong to no transaction of the application.
- * Thread-safe.
+ * Provides connections within a deadline. Neither drivers nor pools accept a deadline, so background threads open the
+ * connections, and a caller takes the first connection that is opened or returned. The background threads also have the
+ * advantage that they belong to no transaction of the application. Thread-safe.
  */
 public final class Connections implements AutoCloseable {
     private static final int MAX_OPEN = 8;
 
-    /** The connections that calls may {@linkplain #hold hold}, if Reknit opens them itself. */
+    /**
+     * The maximum number of connections that calls may {@linkplain #hold hold}, if Reknit opens the connections itself.
+     */
     private static final int MAX_HELD = 16;
 
     /** The limit of held connections if the size of the pool is unknown. */
@@ -50,7 +52,10 @@ public final class Connections implements AutoCloseable {
     /** The deadlines of the unfinished requests for a new connection. */
     private final List<Long> requests = new ArrayList<>();
 
-    /** Counts the connections that run short work. Those that calls hold must not keep that from getting one. */
+    /**
+     * The number of connections that are running short operations. Connections that calls hold are counted separately,
+     * so that they cannot block short operations.
+     */
     private int inUse;
 
     private int held;
@@ -68,7 +73,7 @@ public final class Connections implements AutoCloseable {
         this.plain = plain;
     }
 
-    /** Opens its own connections, and keeps them. */
+    /** Returns an instance that opens its own connections, and keeps them open. */
     public static Connections own(DriverConnector driver) {
         return new Connections(() -> Session.of(driver.connect()), null, MAX_HELD, true, MAX_HELD);
     }
@@ -78,7 +83,10 @@ public final class Connections implements AutoCloseable {
         return of(pool, 0);
     }
 
-    /** Borrows, but keeps one connection: callers may wait for a store or lock while they hold all the others. */
+    /**
+     * Returns an instance that borrows connections from a pool, but keeps one in reserve. Callers may wait for a store
+     * or lock while they hold all other connections of the pool.
+     */
     public static Connections reserved(DataSource pool) {
         return of(pool, 1);
     }
@@ -96,18 +104,21 @@ public final class Connections implements AutoCloseable {
     private static int hikariSize(DataSource pool) {
         try {
             int size = (int) pool.getClass().getMethod("getMaximumPoolSize").invoke(pool);
-            return size > 0 ? size : 2 * MAX_HELD_OF_POOL; // Unset until the pool starts.
+            return size > 0 ? size : 2 * MAX_HELD_OF_POOL; // The size is not set until the pool starts.
         } catch (ReflectiveOperationException otherVersion) {
             return 2 * MAX_HELD_OF_POOL;
         }
     }
 
-    /** Returns the permits to hold a connection. They leave some to the bodies of the calls that hold the others. */
+    /**
+     * Returns the permits to hold a connection. The permits are limited so that some connections remain for the bodies
+     * of the calls that hold the other connections.
+     */
     Semaphore holders() {
         return holders;
     }
 
-    /** As {@link #take}, for the duration of a call. {@link #release} ends that. */
+    /** Like {@link #take}, but holds the connection for the duration of a call, until {@link #release} is called. */
     Session hold(long deadline) throws SQLException {
         Session session = take(deadline);
         moveToHeld(1);
@@ -134,7 +145,10 @@ public final class Connections implements AutoCloseable {
         return plain;
     }
 
-    /** Waits for a connection until a {@link System#nanoTime()}. Preserves an interrupt, but ignores it. */
+    /**
+     * Waits for a connection until a {@link System#nanoTime()} deadline. An interrupt does not end the wait, but the
+     * interrupt flag is preserved.
+     */
     Session take(long deadline) throws SQLException {
         lock.lock();
         try {
@@ -199,7 +213,10 @@ public final class Connections implements AutoCloseable {
         requests.add(deadline);
     }
 
-    /** A connection that arrives after its deadline is still used, but a late failure is out of date. */
+    /**
+     * Opens a connection. A connection that arrives after its deadline is still used, but a failure after the deadline
+     * is ignored as outdated.
+     */
     private void open(Callable<Session> from, long deadline) {
         Session opened = null;
         SQLException failed = null;
@@ -230,7 +247,10 @@ public final class Connections implements AutoCloseable {
         return idle.size() < Math.max(waiting, users > 0 ? maxIdle - held : 0) && idle.offerFirst(session);
     }
 
-    /** Takes a connection back. After a failure it is discarded, with the idle ones, which lead to the same server. */
+    /**
+     * Accepts a connection back after use. After a failure, the connection is discarded together with all idle
+     * connections, because they lead to the same server.
+     */
     void giveBack(Session session, boolean healthy) {
         List<Session> discarded = new ArrayList<>();
         lock.lock();
@@ -277,7 +297,10 @@ public final class Connections implements AutoCloseable {
         }
     }
 
-    /** Removes a user. Without any, no connection is kept, but a running call can still release its lock. */
+    /**
+     * Removes a user. Once no user remains, no connections are kept open, but a running call can still release its
+     * lock.
+     */
     @Override
     public void close() {
         List<Session> discarded = new ArrayList<>();
@@ -298,7 +321,7 @@ public final class Connections implements AutoCloseable {
         try {
             connection.close();
         } catch (SQLException broken) {
-            // It is gone in either case.
+            // The connection is discarded whether or not closing succeeds.
         }
     }
 }

@@ -36,7 +36,7 @@ public final class Database implements AutoCloseable {
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPORT_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** Leaves time for loading the driver. */
+    /** The minimum timeout of the first connection, which leaves time for loading the driver. */
     private static final long FIRST_CONTACT_MILLIS = 10_000;
 
     private static final long LONGEST_FIRST_ATTEMPT_MILLIS = 2_500;
@@ -112,12 +112,12 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    /** Returns a view with another timeout. Close only one of the two. */
+    /** Returns a view with a different timeout. Close either the view or this object, but not both. */
     public Database within(long millis) {
         return new Database(server, millis, Math.min(attemptMillis, millis / 3));
     }
 
-    /** Returns a view whose first attempts are short enough to renew a lease by a second one. */
+    /** Returns a view whose first attempt is short enough that a second attempt can still renew a lease in time. */
     public Database forLease(long leaseMillis) {
         return new Database(server, timeoutMillis, Math.min(attemptMillis, leaseMillis / 4));
     }
@@ -133,7 +133,7 @@ public final class Database implements AutoCloseable {
         return new Database(server, timeoutMillis, attemptMillis);
     }
 
-    /** Accepts standbys from now on, for a reader. */
+    /** Accepts standby servers from now on. Intended for read-only use. */
     public Database allowingStandby() {
         server.needsPrimary = false;
         return this;
@@ -168,7 +168,7 @@ public final class Database implements AutoCloseable {
         return server.environment;
     }
 
-    /** Creates the missing ones of some tables, if the configuration allows it. */
+    /** Creates any of the given tables that are missing, if the configuration allows it. */
     public void require(Table... tables) throws IOException {
         for (Table each : tables) {
             if (!server.present.contains(each)) {
@@ -197,14 +197,17 @@ public final class Database implements AutoCloseable {
     /**
      * Runs a transaction.
      *
-     * @throws IOException with the last {@link SQLException} as its cause, and then the outcome is unknown; or as
-     *     thrown by the work, which is rolled back
+     * @throws IOException if the database has failed, in which case the last {@link SQLException} is the cause and the
+     *     outcome is unknown; or if the work throws it, in which case the transaction is rolled back
      */
     public <T extends @Nullable Object> T transact(Work<T> work) throws IOException {
         return run(Mode.TRANSACTION, work);
     }
 
-    /** Runs statements in auto-commit mode, where a paused process holds no row locks. As {@link #transact}. */
+    /**
+     * Like {@link #transact}, but runs the statements in auto-commit mode, in which a paused process holds no row
+     * locks.
+     */
     public <T extends @Nullable Object> T execute(Work<T> work) throws IOException {
         return run(Mode.AUTO_COMMIT, work);
     }
@@ -237,7 +240,10 @@ public final class Database implements AutoCloseable {
         return runsOnCaller() ? retry(mode, work) : IoThread.call(() -> retry(mode, work));
     }
 
-    /** An interrupt would close the files of an embedded H2, so that never runs on a thread of the application. */
+    /**
+     * Returns whether statements may run on the caller's thread. H2 never runs on a thread of the application, because
+     * an interrupt would close the files of an embedded H2.
+     */
     boolean runsOnCaller() {
         return server.connections.arePlain() && server.dialect != null && server.dialect != Dialect.H2;
     }

@@ -20,7 +20,7 @@ public final class DriverConnector {
     private final Properties properties = new Properties();
     private final List<String> secrets = new ArrayList<>();
 
-    /** An empty user or password is not passed on. */
+    /** Creates a connector. An empty user or password is not passed to the driver. */
     public DriverConnector(Driver driver, String url, String user, String password) {
         this.driver = driver;
         this.url = url;

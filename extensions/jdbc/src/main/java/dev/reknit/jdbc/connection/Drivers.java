@@ -6,15 +6,15 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Which driver is for which database. */
+/** Finds the JDBC driver for a database URL. */
 public final class Drivers {
     private Drivers() {}
 
     /**
-     * Finds one.
+     * Finds a driver for a URL.
      *
-     * @param name of its class; empty for any that takes the url
-     * @return null if there is none
+     * @param name the class name of the driver; empty for any driver that accepts the URL
+     * @return null if there is no such driver
      */
     public static @Nullable Driver find(List<Driver> drivers, String url, String name) {
         return flaw(url) != null
@@ -27,7 +27,10 @@ public final class Drivers {
                         .orElse(null);
     }
 
-    /** Finds the mistakes for which a driver would log the password. */
+    /**
+     * Checks a URL for mistakes that would make a driver log the password. Returns a description, or null if there is
+     * no such mistake.
+     */
     private static @Nullable String flaw(String url) {
         boolean postgres = url.startsWith("jdbc:postgresql:");
         if ((postgres || url.startsWith("jdbc:mariadb:")) && Places.of(url).contains("***@")) {

@@ -17,9 +17,9 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens one connection beyond an exhausted HikariCP pool, with the pool's current settings and credentials. The threads
- * that hold the pool's connections may all be waiting for a lock or a store, which then cannot wait for them. Uses
- * reflection, because HikariCP is optional.
+ * Opens an extra connection when a HikariCP pool is exhausted, with the pool's current settings and credentials. The
+ * threads that hold the pool's connections may all be waiting for a lock or a store, so the lock or store must not wait
+ * for those connections. Uses reflection, because HikariCP is optional.
  */
 public final class HikariOverflow {
     private static final String POOL = "com.zaxxer.hikari.HikariDataSource";
@@ -27,7 +27,10 @@ public final class HikariOverflow {
 
     private HikariOverflow() {}
 
-    /** Subclasses and wrappers do not count: they may change where a connection leads. */
+    /**
+     * Returns whether a data source is a HikariCP pool. Subclasses and wrappers are not supported, because they may
+     * redirect connections.
+     */
     public static boolean supports(DataSource pool) {
         return pool.getClass().getName().equals(POOL);
     }
@@ -55,9 +58,10 @@ public final class HikariOverflow {
     }
 
     /**
-     * Borrows a connection for a thread of the application. If the pool stays exhausted, opens one beyond it.
+     * Borrows a connection for a thread of the application. If the pool stays exhausted, opens an extra connection
+     * outside the pool.
      *
-     * @param permits limits the connections beyond the pool
+     * @param permits limits the number of extra connections
      */
     public static Connection borrowOrOpen(DataSource pool, Semaphore permits) throws SQLException {
         CompletableFuture<Connection> borrowed = new CompletableFuture<>();
@@ -144,7 +148,7 @@ public final class HikariOverflow {
 
     private static void closeOnce(AtomicReference<@Nullable AutoCloseable> resources) throws SQLException {
         try (AutoCloseable open = resources.getAndSet(null)) {
-            // Only closes it.
+            // The try-with-resources statement does the closing.
         } catch (Exception failure) {
             throw new SQLException(failure);
         }

@@ -3,7 +3,10 @@ package dev.reknit.jdbc.connection;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Limits how long an application's connection waits for the server while Reknit uses it. A shorter limit stays. */
+/**
+ * Limits how long an application's connection waits for the server while Reknit uses it. If the connection already has
+ * a shorter limit, that limit is kept.
+ */
 public record NetworkDeadline(Connection connection, int previousMillis) implements AutoCloseable {
     private static final int UNCHANGED = -1;
 
@@ -15,7 +18,7 @@ public record NetworkDeadline(Connection connection, int previousMillis) impleme
                 return new NetworkDeadline(connection, previous);
             }
         } catch (SQLException closedOrEmbedded) {
-            // Neither kind of connection waits for a network.
+            // The connection is closed or embedded, so it never waits for a network.
         }
         return new NetworkDeadline(connection, UNCHANGED);
     }
@@ -27,7 +30,7 @@ public record NetworkDeadline(Connection connection, int previousMillis) impleme
                 connection.setNetworkTimeout(Runnable::run, previousMillis);
             }
         } catch (SQLException closed) {
-            // The pool discards it.
+            // The pool will discard the broken connection.
         }
     }
 }

@@ -17,18 +17,21 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction that holds row locks while the application's code runs. The server ends it once it has been idle for a
- * set time, and a timer prevents that while this process is running. So a slow call keeps its locks, and a paused
- * process loses them.
+ * A transaction that holds row locks while the application's code runs. The server aborts the transaction once it has
+ * been idle for a set time, and a timer keeps it alive while this process is running. A slow call therefore keeps its
+ * locks, but a paused process loses them.
  *
- * <p>Any failure rolls it back and releases the connection; the next statement begins another transaction. For one
- * thread, besides the timer.
+ * <p>Any failure rolls the transaction back and releases the connection; the next statement begins a new transaction.
+ * Only one thread may use an instance, apart from the timer.
  */
 public final class OpenTransaction implements AutoCloseable {
     /** Makes the first statement of a transaction in PostgreSQL independent of the pool's isolation level. */
     public static final String READ_COMMITTED = "set transaction isolation level read committed";
 
-    /** A thread that has a permit needs no second one, for which it would wait with locks held. */
+    /**
+     * The transaction that holds the current thread's permit. A thread that has a permit does not acquire a second one,
+     * because it would hold locks while it waits.
+     */
     private static final ThreadLocal<@Nullable OpenTransaction> PERMITTED = new ThreadLocal<>();
 
     private final Database database;
@@ -148,7 +151,10 @@ public final class OpenTransaction implements AutoCloseable {
         heartbeat = database.environment().scheduler().schedule(pause, () -> keepAlive(kept));
     }
 
-    /** Waits for a running statement, such as one that waits for a lock. */
+    /**
+     * Sends a keep-alive query. It first waits for any running statement, such as a statement that is waiting for a
+     * lock.
+     */
     private void keepAlive(@Nullable Session kept) {
         IoThread.executor().execute(() -> {
             lock.lock();
@@ -158,7 +164,7 @@ public final class OpenTransaction implements AutoCloseable {
                     keepAliveLater();
                 }
             } catch (SQLException | IOException lost) {
-                // The next statement of the call reports it.
+                // The next statement of the call reports the failure.
             } finally {
                 lock.unlock();
             }

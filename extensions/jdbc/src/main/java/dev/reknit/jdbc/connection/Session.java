@@ -24,7 +24,7 @@ final class Session {
         this.networkTimeout = connection.getNetworkTimeout();
     }
 
-    /** Takes a connection over, or closes it and throws. */
+    /** Creates a session that owns a connection. If that fails, closes the connection and throws. */
     static Session of(Connection connection) throws SQLException {
         try {
             return new Session(connection);
@@ -67,11 +67,14 @@ final class Session {
         try {
             connection.abort(DIRECT);
         } catch (SQLException | RuntimeException closed) {
-            // It is discarded in any case.
+            // The connection is discarded in any case.
         }
     }
 
-    /** Restores the connection's settings and closes it. After {@link #abort} that fails, so a pool evicts it. */
+    /**
+     * Restores the connection's settings and closes it. After {@link #abort}, restoring the settings fails, which makes
+     * a pool evict the connection.
+     */
     void close() {
         try (AutoCloseable pool = ownPool;
                 connection) {

@@ -18,16 +18,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transaction inserts the {@link LogTail} as an ordinary piece, under the condition of the {@link WriteChain}. It
  * locks the lease {@code for key share}, which delays a takeover but neither renewals nor other writes. Only PostgreSQL
- * has that lock, and only {@code read committed} sees the current lease. In all other cases nothing is inserted, and the
- * store commits by itself first. Thread-safe.
+ * has that lock, and only {@code read committed} sees the current lease. In all other cases nothing is inserted, and
+ * the store commits by itself first. Thread-safe.
  */
 public final class CarriedTails {
     private final JdbcFolder folder;
 
-    /** By the identity of a schema, the statement for its transactions; empty if the store is not in it. */
+    /**
+     * The insert statement for the transactions of each schema, by the schema's identity; empty if the store is not in
+     * that schema.
+     */
     private final Map<Object, String> inserts = new ConcurrentHashMap<>();
 
-    /** One tail, with the statement that inserts it and returns a row if it did. */
+    /** The statement that inserts one tail. It returns a row if the tail was inserted. */
     public record Insert(String sql, List<Object> parameters, Runnable committed) {}
 
     CarriedTails(JdbcFolder folder) {
@@ -55,7 +58,8 @@ public final class CarriedTails {
         if (tail == null || piece == null || tail.bytes().length > Pieces.MOST) {
             return null;
         }
-        WriteChain chain = folder.chain(); // Read after the tail, so that it covers all bytes before that.
+        WriteChain chain =
+                folder.chain(); // Read the chain after the tail, so that the chain covers all bytes before the tail.
         Object[] parameters = chain.last().parameters(piece.file(), piece.position(), piece.number(), tail.bytes());
         return new Insert(sql, Arrays.asList(parameters), () -> tail.committed(() -> chain.carried(piece)));
     }
@@ -75,7 +79,10 @@ public final class CarriedTails {
         return sql;
     }
 
-    /** Avoids any error, which would abort the application's transaction. */
+    /**
+     * Returns whether the store is in a schema. The queries avoid any SQL error, because an error would abort the
+     * application's transaction.
+     */
     private boolean isIn(Connection connection, String schema) throws SQLException {
         String leases = schema + ".reknit_lease";
         String pieces = schema + ".reknit_piece";

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The lease that this process has of a store, renewed by its {@link LeaseKeeper} until it is closed. Whether it has expired does not matter as long as nobody
- * else has taken it, and that is found out by each write.
+ * This process's lease on a store, which its {@link LeaseKeeper} renews until the lease is closed. An expired lease
+ * remains usable as long as no other process has taken it, and each write checks for such a takeover.
  */
 final class HeldLease implements AutoCloseable {
     private static final int LOOKS = 10;
@@ -89,7 +89,7 @@ final class HeldLease implements AutoCloseable {
         return chain;
     }
 
-    /** Lets the next one in; does nothing the second time. */
+    /** Releases the lease, so that another process can acquire it. A second call has no effect. */
     @Override
     public void close() throws IOException {
         chain.close();

@@ -9,8 +9,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 
 /**
- * A file of a {@link JdbcFolder}. What is written is committed at once, so that the log of a store takes one transaction for all calls that wait. Zeros behind
- * all that was written are not, and the size is when it is forced.
+ * A file of a {@link JdbcFolder}. Each write is committed immediately, so that the log of a store needs only one
+ * transaction for all waiting calls. Zeros beyond the end of the written data are not stored. The file size is
+ * committed when the file is forced.
  */
 public final class JdbcFile implements DataFile {
     private final JdbcFolder folder;
@@ -68,7 +69,9 @@ public final class JdbcFile implements DataFile {
         return true;
     }
 
-    /** Somebody may delete the file meanwhile, and what it had would look like zeros. */
+    /**
+     * Reads from the file. Fails if the file is deleted concurrently, because its contents would then read as zeros.
+     */
     @Override
     public int read(long position, ByteBuffer into) throws IOException {
         int length = (int) Math.max(0, Math.min(into.remaining(), size - position));

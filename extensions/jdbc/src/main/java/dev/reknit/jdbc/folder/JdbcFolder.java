@@ -39,7 +39,7 @@ public final class JdbcFolder implements RemoteFolder {
     private final CarriedTails carriedTails = new CarriedTails(this);
     private long lastFile;
 
-    /** The numbers of pieces rise from one holder of the lease to the next. */
+    /** The number of the last piece. Piece numbers keep increasing from one lease holder to the next. */
     private final AtomicLong lastPiece;
 
     private JdbcFolder(String place, Database database, HeldLease lease) {
@@ -51,13 +51,14 @@ public final class JdbcFolder implements RemoteFolder {
     }
 
     /**
-     * Opens a folder, and creates it where there is none.
+     * Opens a folder, and creates it if it does not exist.
      *
-     * @param database belongs to the folder from now on, which closes it with itself, or if it cannot be opened
-     * @param name of the folder in the database
-     * @param leaseMillis how long another process waits for this one if that has ended
-     * @throws dev.reknit.runtime.store.StoreLockedException if it is open already
-     * @throws StoreException if it cannot be created, written or read
+     * @param database owned by the folder from now on; it is closed when the folder is closed, or if the folder cannot
+     *     be opened
+     * @param name the name of the folder in the database
+     * @param leaseMillis how long another process waits for the lease after this process has ended
+     * @throws dev.reknit.runtime.store.StoreLockedException if the folder is open already
+     * @throws StoreException if the folder cannot be created, written or read
      */
     public static JdbcFolder open(Database database, String name, long leaseMillis) {
         checkIsNotShared(database, name);
@@ -153,7 +154,7 @@ public final class JdbcFolder implements RemoteFolder {
     /**
      * Writes a piece of a file.
      *
-     * @param isBehindAll whether nothing was written there
+     * @param isBehindAll whether the piece lies beyond all data written so far
      */
     void write(long file, long position, byte[] data, boolean isBehindAll) throws IOException {
         long number = lastPiece.incrementAndGet();
@@ -221,7 +222,10 @@ public final class JdbcFolder implements RemoteFolder {
         files.remove(name);
     }
 
-    /** A deleted file reads as zeros, so its readers are notified first. */
+    /**
+     * Runs a transaction that may delete a file. The file is marked as deleted first, because its readers would
+     * otherwise read zeros.
+     */
     private void transactWithout(@Nullable JdbcFile deleted, WriteChain.Change work) throws IOException {
         boolean done = false;
         try {

@@ -15,7 +15,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A folder in a database that is only looked at: no lease is taken, so another process may have it open. */
+/** A read-only view of a folder in a database. The view takes no lease, so another process may have the folder open. */
 public final class JdbcFolderView extends ReadFolder {
     private final String place;
     private final Database database;

@@ -7,18 +7,18 @@ import java.sql.SQLException;
 import java.util.Arrays;
 
 /**
- * Identifies the last committed write of a folder. A server's history is always a prefix of the writes, so if it has
- * this one, it has all.
+ * Identifies the last committed write of a folder. A server's history is always a prefix of the writes, so a server
+ * that has this write has all earlier writes too.
  *
- * <p>Most kinds of write raise a counter at the end of the {@code process} column of the folder's lease. Appends are
- * identified by their own row instead: at their rate, versions of one updated row would pile up behind any long
- * transaction.
+ * <p>Most kinds of write increment a counter at the end of the {@code process} column of the folder's lease. Appends
+ * are identified by their own row instead. They are so frequent that old versions of a single updated row would pile up
+ * during any long transaction.
  *
- * @param lease as it was acquired
+ * @param lease the lease as it was acquired
  * @param changes the counter
- * @param appended the last append since the counter rose
- * @param carried the furthest piece that a transaction of the application has committed meanwhile. It is not ordered
- *     with the folder's own writes, so the next one checks both
+ * @param appended the last append since the counter was incremented
+ * @param carried the furthest piece that a transaction of the application has committed meanwhile. This piece is not
+ *     ordered with the folder's own writes, so the next write checks both
  */
 record LastWrite(Leases.Row lease, long changes, Piece appended, Piece carried) {
     private static final String HAS_PIECE = " and (? = 0 or exists (select 1 from"
@@ -86,7 +86,7 @@ record LastWrite(Leases.Row lease, long changes, Piece appended, Piece carried) 
         return process.startsWith(prefix) && Long.parseLong(process.substring(prefix.length())) > changes;
     }
 
-    /** Returns whether a lease row shows a later holder. After a failover, that one may have the same token. */
+    /** Returns whether a lease row shows a later holder. After a failover, the later holder may have the same token. */
     boolean isTakenOverIn(Leases.Row current) {
         return current.token() > lease.token()
                 || (current.token() == lease.token() && !current.holder().is(lease.holder()));

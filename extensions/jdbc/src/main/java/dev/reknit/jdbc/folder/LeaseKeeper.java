@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews the leases of this process in a database, all at once, at a third of their length. Safe for use by several
- * threads.
+ * Renews all leases that this process holds in a database together, at intervals of a third of the lease duration.
+ * Thread-safe.
  */
 public final class LeaseKeeper {
     private final Leases leases;
@@ -25,7 +25,10 @@ public final class LeaseKeeper {
     private final Map<Long, HeldLease> held = new LinkedHashMap<>();
     private @Nullable Cancellable next;
 
-    /** Is there as long as there are leases, so that an application that closes its stores can be unloaded. */
+    /**
+     * The exit hook. It is registered only while leases are held, so that an application that closes its stores can be
+     * unloaded.
+     */
     private @Nullable ExitHook atEnd;
 
     /**
@@ -114,7 +117,10 @@ public final class LeaseKeeper {
         }
     }
 
-    /** Also notices an outage or a failover while no store writes. An expired lease is still good if nobody took it. */
+    /**
+     * Renews all leases. This also detects an outage or a failover while no store is writing. An expired lease is still
+     * valid if no other process has taken it.
+     */
     private void renew() {
         List<HeldLease> all = working();
         try {
@@ -144,7 +150,7 @@ public final class LeaseKeeper {
         });
         for (int i = 0; i < counts.length; i++) {
             WriteChain chain = held.get(i).chain();
-            if (counts[i] != 1) { // Usually a concurrent write has moved the chain on.
+            if (counts[i] != 1) { // The usual cause is a concurrent write that has advanced the chain.
                 database.execute((connection, again) -> chain.verify(connection, chain.last())
                         && leases.set(connection, chain.last().lease(), expires));
             }

@@ -8,9 +8,10 @@ import java.nio.charset.Charset;
 import java.util.List;
 
 /**
- * An object of a shared store as the database knows it: {@code default/com.acme.Cart/ann}. What is a slash in the name of the store or the class is {@code %2F}.
+ * The name of an object of a shared store in the database, such as {@code default/com.acme.Cart/ann}. A slash in the
+ * name of the store or class is encoded as {@code %2F}.
  *
- * @param store its name
+ * @param store the name of the store
  */
 public record ObjectName(String store, Member object) {
     public static final String PREFIX = "object ";
@@ -54,7 +55,10 @@ public record ObjectName(String store, Member object) {
         return (PREFIX + escaped(store) + "/").replaceAll("[!%_]", "!$0") + "%";
     }
 
-    /** Returns the saved objects of a shared store, migrated or not; none if it is not one. */
+    /**
+     * Returns the saved objects of a shared store, whether or not they were migrated. The list is empty if the store is
+     * not shared.
+     */
     public static List<ObjectName> all(Database database, String store) throws IOException {
         return database.execute((connection, again) -> Sql.list(
                 connection,

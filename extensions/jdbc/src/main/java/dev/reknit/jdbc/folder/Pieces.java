@@ -9,12 +9,16 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 
 /**
- * The contents of files: what was written in one go is a piece, which lies over those written before. What no piece covers is 0.
+ * The contents of files. The data of one write is stored as a piece, which overlays the pieces written earlier. Bytes
+ * that no piece covers are 0.
  *
  * @param folder the number of the folder
  */
 public record Pieces(long folder) {
-    /** The most bytes that a piece has, so that those that reach into a part of a file can be found by their positions. */
+    /**
+     * The maximum size of a piece in bytes. The limit allows the pieces that overlap a range of a file to be found by
+     * their start positions.
+     */
     public static final int MOST = 256 << 10;
 
     public static final String INSERT = "insert into reknit_piece (folder, file, position, number, data)";
@@ -44,7 +48,7 @@ public record Pieces(long folder) {
         }
     }
 
-    /** Where the last piece of a file ends; 0 if there is none. */
+    /** Returns the end position of the last piece of a file; 0 if there is no piece. */
     long end(Connection connection, long file) throws SQLException {
         long last = Sql.number(connection, "select max(position)" + OF_FILE, folder, file);
         return Sql.number(

@@ -11,10 +11,13 @@ import java.util.Set;
 
 /** Distinguishes a shared store from a store of one process, so that neither is opened as the other. */
 public record SharedMarker(Database database, String store) {
-    /** A file in the folder that the store would have if it were not shared. Its number is the time of the last listing. */
+    /**
+     * The name of the marker file, which is in the folder that the store would use if it were not shared. The file's
+     * number is the time of the last listing.
+     */
     public static final String MARKER = "shared by row locks";
 
-    /** The name of that file in earlier versions, which do not open a store without it. */
+    /** The name of the marker file in earlier versions, which do not open a store that lacks this file. */
     public static final String FORMER_MARKER = "shared";
 
     public static final String OF_STORE = " where folder in (select id from reknit_lease where name = ?)";

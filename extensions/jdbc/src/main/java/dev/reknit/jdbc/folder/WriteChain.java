@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of one folder, in a single order. Each commits only if the lease is still held and the server has the
- * {@linkplain LastWrite previous one}. That fences a paused process, makes retries idempotent, and detects a failover
- * that lost commits even if a proxy hides the reconnect.
+ * Puts the writes of one folder into a single order. Each write commits only if the lease is still held and the server
+ * has the {@linkplain LastWrite previous write}. This condition fences a paused process, makes retries idempotent, and
+ * detects a failover that lost commits even if a proxy hides the reconnect.
  *
  * <p>The chain is in one of three states:
  *
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Available:</b> every accepted write is committed.
  *   <li><b>Suspended:</b> an operation has timed out. At most one accepted write is pending, and all operations are
  *       rejected until a background probe has committed it.
- *   <li><b>Failed,</b> for good: another process has the lease, or the server has lost writes. They are not written
- *       again, because the application's rows that belong to them are lost too.
+ *   <li><b>Failed</b> permanently: another process has the lease, or the server has lost writes. Lost writes are not
+ *       repeated, because the application's rows that belong to them are lost too.
  * </ul>
  */
 public final class WriteChain {
@@ -96,7 +96,7 @@ public final class WriteChain {
         });
     }
 
-    /** Accepts a new piece, which takes a single statement. As {@link #change}. */
+    /** Like {@link #change}, but appends a new piece, which needs only a single statement. */
     void append(long file, long position, long number, byte[] data) throws IOException {
         String sql = Pieces.INSERT + " select id, ?, ?, ?, ? from reknit_lease where " + condition() + " "
                 + database.dialect().share();
@@ -159,7 +159,7 @@ public final class WriteChain {
         last = last.withCarried(piece);
     }
 
-    /** Reads from a server that has all writes so far. Missing rows would read as zeros. */
+    /** Reads from the server after checking that it has all writes so far, because missing rows would read as zeros. */
     <T> T read(Database.Work<T> work) throws IOException {
         checkNotSuspended();
         try {
@@ -252,7 +252,7 @@ public final class WriteChain {
         }
         try {
             checked = pending != null ? checked : last;
-            // Without a pending write, an empty one proves that the server is writable.
+            // If no write is pending, an empty transaction proves that the server is writable.
             Write write = pending != null ? pending : transaction(connection -> {});
             pending = write;
             commit(write, database.once(limitMillis));

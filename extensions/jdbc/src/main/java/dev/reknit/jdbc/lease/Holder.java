@@ -42,8 +42,10 @@ public record Holder(String words, String process) {
         }
     }
 
-    /** Identifies the boot and the PID namespace, within which processes see each other. Elsewhere than on Linux, the
-     * result is unique, so no process is ever taken for gone. */
+    /**
+     * Returns an id of the current boot and PID namespace, within which processes can see each other. On systems other
+     * than Linux, the id is unique to this process, so no other process is ever considered to have exited.
+     */
     private static String machine() {
         try {
             String boot =
@@ -59,12 +61,18 @@ public record Holder(String words, String process) {
         return process.contains(" " + HERE + " ");
     }
 
-    /** Returns whether both stand for the same acquisition. A holder may append to its {@code process} later. */
+    /**
+     * Returns whether this holder and the given holder represent the same acquisition. A holder may append to its
+     * {@code process} later.
+     */
     public boolean is(Holder acquired) {
         return process.startsWith(acquired.process);
     }
 
-    /** Returns the form that no process takes for {@linkplain #isGone gone}, for a lease that outlasts its holder. */
+    /**
+     * Returns a copy of this holder that is never considered {@linkplain #isGone gone}, for a lease that must outlast
+     * its holder.
+     */
     Holder lasting() {
         return new Holder(words, process + " lasting");
     }
@@ -75,7 +83,10 @@ public record Holder(String words, String process) {
         return parts.length == PARTS && parts[0].equals(MACHINE) && hasEnded(Path.of("/proc"), parts[1]);
     }
 
-    /** A missing process proves nothing if {@code /proc} hides other users, or belongs to another PID namespace. */
+    /**
+     * Returns whether a process has certainly ended. A missing process proves nothing if {@code /proc} hides the
+     * processes of other users, or belongs to another PID namespace.
+     */
     static boolean hasEnded(Path proc, String pid) {
         try {
             if (!Files.readSymbolicLink(proc.resolve("self"))

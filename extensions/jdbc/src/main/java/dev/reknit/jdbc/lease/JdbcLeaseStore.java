@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Keeps locks and leaderships as rows of a database. Connects, and creates its table, at the first request. */
 public final class JdbcLeaseStore implements LeaseStore {
-    /** The time that a request gets even if its caller does not want to wait for the lock. */
+    /** The minimum timeout of a request, which applies even if the caller does not want to wait for the lock. */
     private static final long MIN_TIMEOUT_MILLIS = 1_000;
 
     /** The timeout until the first success, which may have to load the driver and create the table. */
@@ -36,7 +36,7 @@ public final class JdbcLeaseStore implements LeaseStore {
 
     private record Grant(String name, long token) {}
 
-    /** The store closes the database. */
+    /** Creates a store, which takes over the database and closes it when the store is closed. */
     public JdbcLeaseStore(Database database, Duration length) {
         this.timeoutMillis = Math.max(MIN_TIMEOUT_MILLIS, Math.min(MAX_TIMEOUT_MILLIS, length.toMillis() / 2));
         this.database = database.forLease(length.toMillis());
@@ -127,7 +127,9 @@ public final class JdbcLeaseStore implements LeaseStore {
                 });
     }
 
-    /** Whether an earlier attempt has succeeded. A later holder is taken as evidence that it has. */
+    /**
+     * Returns whether an earlier attempt has released the lease. A later holder is taken as evidence of the release.
+     */
     private boolean wasReleased(Connection connection, Leases.Row lease) throws SQLException {
         Leases.Row current = leases.find(connection, lease.id());
         return current != null && (current.holder().is(lease.holder()) || current.token() > lease.token());

@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of {@code reknit_lease}: who holds a name, with which fencing token, and until when by the server's clock.
- * Locks take only conditional single statements, so a paused process blocks nobody.
+ * The rows of {@code reknit_lease}. Each row records who holds a name, with which fencing token, and until when by the
+ * server's clock. Locks use only single conditional statements, so a paused process blocks no other process.
  */
 public record Leases(Database database) {
     /** The expiry of a lease that nobody can take any more. */
@@ -33,7 +33,9 @@ public record Leases(Database database) {
     /** The timeout for releasing a lease. */
     public static final long RELEASE_MILLIS = 3_000;
 
-    /** The prefix of the names of locks and leaders, whose tokens {@linkplain LeaseStore#nextToken follow the clock}. */
+    /**
+     * The prefix of the names of locks and leaders, whose tokens {@linkplain LeaseStore#nextToken follow the clock}.
+     */
     private static final String LOCKS = "l";
 
     /** The row whose token is at least that of every deleted lock. */
@@ -60,7 +62,8 @@ public record Leases(Database database) {
      */
     public Row take(String name, Holder who, long millis, long replacing) throws IOException {
         return database.transact((connection, again) -> {
-            // Unlike an update, this waits for every kind of lock by which the previous holder fences a write.
+            // Unlike an update, "select for update" waits for every kind of row lock that the previous holder uses to
+            // fence a write.
             Sql.number(connection, "select id from reknit_lease where name = ? and " + durably() + " for update", name);
             return take(connection, name, who, millis, replacing, 0);
         });
@@ -102,7 +105,7 @@ public record Leases(Database database) {
         return row;
     }
 
-    /** Outside of strict mode, MySQL would truncate it. */
+    /** Rejects a name that is too long for MySQL, which would truncate the name outside of strict mode. */
     public void checkLength(String name) throws SQLException {
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (database.dialect() == Dialect.MYSQL && bytes > MAX_MYSQL_NAME_BYTES) {
@@ -138,7 +141,7 @@ public record Leases(Database database) {
         return new Row(rows.getLong(1), rows.getLong(2), holder, rows.getLong(5), rows.getLong(6));
     }
 
-    /** Returns a true condition that makes the transaction durable. */
+    /** Returns an SQL condition that is always true, and that makes the transaction durable as a side effect. */
     public String durably() {
         return database.dialect().locking() + " is not null";
     }
@@ -165,10 +168,12 @@ public record Leases(Database database) {
     }
 
     /**
-     * Deletes the rows of locks that have been free and unused for some time. Their tokens are behind the clock, so even
-     * a version that does not know the floor continues above them. The floor covers a clock that is set back.
+     * Deletes the rows of locks that have been free and unused for some time. Their tokens are lower than the current
+     * clock value, so even a release of Reknit that does not know the floor row issues higher tokens. The floor
+     * protects against a clock that is set back.
      *
-     * <p>The tokens of keys can run ahead of the clock. One sweep raises the floor above them, and the next deletes them.
+     * <p>The tokens of per-key locks can run ahead of the clock. One sweep raises the floor above those tokens, and the
+     * next sweep deletes their rows.
      */
     void deleteIdleLocks(long idleMillis) throws IOException {
         String free = " from reknit_lease where expires <= " + database.now() + " and name like 'lock %'";

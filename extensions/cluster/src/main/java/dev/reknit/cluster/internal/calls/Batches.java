@@ -14,20 +14,24 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the calls and proposals of this member share log entries, since an entry costs Ratis far more than a call costs
- * its object. A command is sent at once unless others are in flight. Those that arrive meanwhile are sent as one
- * {@link Command.Batch} when the earlier ones are answered. It has no thread of its own. Thread-safe.
+ * Combines the calls and proposals of this member into shared log entries, because an entry costs Ratis far more than a
+ * call costs its object. A command is sent at once unless other commands are in flight. Commands that arrive in the
+ * meantime are sent as one {@link Command.Batch} when the earlier commands are answered. This class has no thread of
+ * its own. Thread-safe.
  */
 final class Batches {
     /**
-     * While this many commands are in flight, others wait. With one, two callers are slower than without batches; with
-     * more, batches are smaller.
+     * The number of commands in flight at which further commands wait. With a limit of one, two callers would be slower
+     * than without batching. With a higher limit, batches would be smaller.
      */
     static final int BUSY = 2;
 
     static final int MAX_CALLS = 256;
 
-    /** Longer calls go alone, so that no batch is too long for the log. */
+    /**
+     * The size of the largest call that is batched. Larger calls are sent alone, so that no batch is too large for the
+     * log.
+     */
     static final int MAX_CALL_BYTES = 8 << 10;
 
     /** An entry that is unanswered for this long no longer delays others, since its leader may be gone. */
@@ -49,8 +53,8 @@ final class Batches {
     }
 
     /**
-     * {@code log} sends an entry to a leader without blocking or throwing, and completes with the encoded
-     * {@link Answer}.
+     * Creates a batcher. {@code log} sends an entry to a leader without blocking or throwing, and returns a future of
+     * the encoded {@link Answer}.
      */
     Batches(BiFunction<Peer, byte[], CompletableFuture<byte[]>> log, LongSupplier nanos) {
         this.log = log;
@@ -58,8 +62,8 @@ final class Batches {
     }
 
     /**
-     * Appends a command of up to {@link #MAX_CALL_BYTES}. The future fails if its entry does. A thread that waits for
-     * it has to call {@link #sendReady} periodically.
+     * Appends a command of up to {@link #MAX_CALL_BYTES}. The future fails if the command's log entry fails. A thread
+     * that waits for the future must call {@link #sendReady} periodically.
      */
     CompletableFuture<Answer> append(Peer leader, Command command) {
         Waiting one = new Waiting(leader, command, new CompletableFuture<>());

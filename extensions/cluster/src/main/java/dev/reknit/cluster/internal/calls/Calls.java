@@ -34,9 +34,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a call to the leader until it is committed, always with the same number, so that it is applied once. Its result
- * comes from the recorded outcome, or under an older protocol from the leader or this member, whichever is first.
- * Thread-safe.
+ * Sends a call to the leader until the call is committed. Every attempt uses the same call number, so the call is
+ * applied only once. The result comes from the recorded outcome. Under an older protocol, it comes from the leader or
+ * from this member, whichever has it first. Thread-safe.
  */
 public final class Calls {
     /** How often a waiting caller checks whether the leader has changed. A shorter interval slows a busy member. */
@@ -61,7 +61,9 @@ public final class Calls {
     /** Waits for the decision of a call. */
     @FunctionalInterface
     public interface OutcomeWaits {
-        /** Waits for the outcome of a call that this member has applied, or until it is certain that none will arrive. */
+        /**
+         * Waits for the outcome of a call that this member has applied, or until it is certain that none will arrive.
+         */
         void awaitOutcome(Member object, CompletableFuture<?> outcome, String method);
     }
 
@@ -143,7 +145,8 @@ public final class Calls {
         }
         pending.end(sent);
         if (made.outcome().failure() != null) {
-            memory.clear(); // A result stays: a timeout may yet take its place, and lead to another attempt.
+            memory.clear(); // Keep a successful call in the memory, because a timeout may still replace its result
+            // and cause another attempt.
         }
         try {
             return made.get(replica);
@@ -200,12 +203,14 @@ public final class Calls {
                     append(new Command.Remove(pending.process(), numbered.number(), erase, objects), operation))) {
                 throw unknown(operation, null);
             }
-        } catch (OutcomeUnknownException unknown) { // Another attempt would have another number.
+        } catch (
+                OutcomeUnknownException
+                        unknown) { // A retry is not safe, because it would get a new number and not be deduplicated.
             throw new OutcomeUnknownException("Replicated", String.valueOf(unknown.getMessage()), unknown.getCause());
         }
     }
 
-    /** Returns the time of day by the majority of the members. */
+    /** Returns the time of day according to the majority of the members. */
     long millis() {
         return clock.millis();
     }
@@ -229,8 +234,8 @@ public final class Calls {
      * Sends a command until it is in the log of a majority.
      *
      * @param here completes if this member has the outcome before the leader answers
-     * @param wasSent whether an earlier attempt has sent it, so that it may be in the log already
-     * @return the leader's answer; null if {@code here} is done
+     * @param wasSent whether an earlier attempt has sent the command, so that it may be in the log already
+     * @return the leader's answer; null if {@code here} has completed
      */
     private @Nullable Answer send(Command command, CompletableFuture<?> here, String method, boolean wasSent) {
         byte[] entry = command.encoded();

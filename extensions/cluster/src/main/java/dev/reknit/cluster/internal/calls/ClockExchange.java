@@ -21,7 +21,10 @@ import java.util.function.LongSupplier;
 
 /** Reads the clocks of the other members into a {@link ClusterClock}, and reports if this member's is wrong. */
 public final class ClockExchange {
-    /** A single reading can be off after a pause of the process. */
+    /**
+     * The number of consecutive skewed rounds before the skew is reported. A single reading can be wrong after a
+     * process pause.
+     */
     private static final int ROUNDS_UNTIL_REPORT = 3;
 
     private final ClusterSettings settings;

@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * The time of day by the majority of the members. Each reading of another member's clock is carried forward with the
- * monotonic clock, so it stays valid while that member is down, and when this member's clock jumps. Thread-safe.
+ * The time of day according to the majority of the members. Each reading of another member's clock is extrapolated with
+ * the monotonic clock, so the reading stays valid while that member is down, and when this member's clock jumps.
+ * Thread-safe.
  */
 public final class ClusterClock {
     /** A clock that differs from the median by more than this is not used. */
@@ -26,7 +27,10 @@ public final class ClusterClock {
     /** The clock of this machine; a part of the environment, so that tests can set it. */
     public record Wall(LongSupplier millis) {}
 
-    /** All suppliers return milliseconds; {@code lastCall} is the time of the last call in the log. */
+    /**
+     * Creates a clock. All suppliers return milliseconds; {@code lastCall} returns the time of the last call in the
+     * log.
+     */
     ClusterClock(LongSupplier wall, LongSupplier monotonic, LongSupplier lastCall) {
         this.wall = wall;
         this.monotonic = monotonic;
@@ -39,7 +43,8 @@ public final class ClusterClock {
         long now = monotonic.getAsLong();
         long[] others = sorted;
         long median = ranked(others.length / 2, own - now, others) + now;
-        // Of two medians the earlier does less harm, since time never goes back; unless the log has passed it.
+        // An even number of clocks has two medians. The earlier one is safer, because the log's time can never go back.
+        // Use the later one only if the log has already passed the earlier one.
         if (others.length % 2 == 1 && median < lastCall.getAsLong() - TOLERANCE_MILLIS) {
             median = ranked(others.length / 2 + 1, own - now, others) + now;
         }
@@ -53,8 +58,8 @@ public final class ClusterClock {
     }
 
     /**
-     * Records the time that a member has just reported. A slow answer replaces no earlier reading. It may be as old as
-     * its round trip, so only a difference beyond that counts as skew.
+     * Records the time that a member has just reported. A slow answer does not replace an earlier reading. The reported
+     * time may be as old as the round trip, so only a difference beyond the round-trip time counts as skew.
      */
     synchronized void read(String member, long millis, long roundTripMillis) {
         boolean slow = roundTripMillis > TOLERANCE_MILLIS / 2;

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the leases of locks and leader elections in the cluster's log. {@link LeaseTable} has the rules. */
 public final class ClusterLeaseStore implements LeaseStore {
-    /** A minimum hold time is a second lease, so that members of earlier versions can apply the log. */
+    /**
+     * The name prefix of the additional lease that represents a minimum hold time. A lease is used so that members of
+     * earlier versions can apply the log.
+     */
     private static final String HOLD = "hold ";
 
     private final String holder;
@@ -89,7 +92,10 @@ public final class ClusterLeaseStore implements LeaseStore {
         return held;
     }
 
-    /** Uses the time of day, because a restarted member would otherwise begin every hold time again. */
+    /**
+     * Returns whether a hold time has elapsed. Uses the time of day, because a restarted member would otherwise start
+     * every hold time anew.
+     */
     private boolean isOver(LeaseTable.Held hold) {
         return calls.millis() - hold.taken().millis()
                 >= TimeUnit.NANOSECONDS.toMillis(hold.taken().lengthNanos());

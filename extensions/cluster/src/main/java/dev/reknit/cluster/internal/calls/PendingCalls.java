@@ -48,11 +48,12 @@ public final class PendingCalls implements ReplicatedState.Listener {
     }
 
     /**
-     * The outcome of a call. It stays with the caller's thread, so it must not keep the object alive: a result may be a
-     * part of the state.
+     * The outcome of a call. The caller's thread retains it, so it must not keep the object alive through a result that
+     * is part of the object's state.
      *
-     * @param outcome has the result only if that is a plain value
-     * @param copy of the result, taken before the next call could change it; null if it needs none, or cannot be saved
+     * @param outcome contains the result only if the result is a plain value
+     * @param copy a copy of the result, taken before the next call could change it; null if no copy is needed, or if
+     *     the result cannot be saved
      * @param unsaved holds a result that cannot be saved
      */
     record Made(
@@ -131,7 +132,10 @@ public final class PendingCalls implements ReplicatedState.Listener {
         return numbers.get() > 0;
     }
 
-    /** Forgets a call whose outcome is known. Any other stays, since a later attempt may ask for it. */
+    /**
+     * Forgets a call whose outcome is known. A call with an unknown outcome stays registered, since a later attempt may
+     * ask for its outcome.
+     */
     void end(Pending call) {
         waiting.remove(call.number);
     }

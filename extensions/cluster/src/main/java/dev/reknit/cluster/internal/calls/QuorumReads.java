@@ -25,16 +25,17 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the log entry that a read has to wait for, so that it sees every call that has returned before.
+ * Finds the log entry that a read has to wait for, so that the read sees every call that returned before it began.
  *
- * <p>A call returns when a majority has it in their logs. Any later majority includes one of those members, so the
- * highest end of its logs is at or after the call. Nothing depends on the leader or on clocks. This is the quorum read
- * of Charapko, Ailijiang and Demirbas, <i>Linearizable Quorum Reads in Paxos</i>, HotStorage 2019.
+ * <p>A call returns when a majority of the members have it in their logs. Any later majority includes one of those
+ * members, so the longest log of that majority ends at or after the call. Nothing depends on the leader or on clocks.
+ * This is the quorum read of Charapko, Ailijiang and Demirbas, <i>Linearizable Quorum Reads in Paxos</i>, HotStorage
+ * 2019.
  *
  * <p>The linearizable reads of Ratis 3.3.0 are not sufficient: a leader that has confirmed its leadership once does not
  * confirm it again until another entry is committed, so a deposed leader answers with stale state.
  *
- * <p>Waiting reads share one poll, but never one that was started before they began. Thread-safe.
+ * <p>Waiting reads share one poll, but a read never joins a poll that started before the read began. Thread-safe.
  */
 final class QuorumReads {
     private final ClusterSettings settings;

@@ -71,8 +71,8 @@ public final class Reads {
     /**
      * Waits for all calls that have returned by now.
      *
-     * @param method that is about to read, for messages
-     * @throws NoQuorumException if that takes too long
+     * @param method the method that is about to read, for messages
+     * @throws NoQuorumException if the wait times out
      */
     public void awaitNewest(String method) {
         long began = System.nanoTime();

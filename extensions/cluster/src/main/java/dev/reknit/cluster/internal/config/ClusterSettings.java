@@ -184,7 +184,10 @@ public record ClusterSettings(
         return settings.text(name, "").isEmpty() ? alias : name;
     }
 
-    /** A member that was first started in the folder of the default store stays there. */
+    /**
+     * Returns the folder of a member. A member that was first started in the folder of the default store keeps using
+     * that folder.
+     */
     private static Path folder(StoreSettings settings, String self) {
         String own = ReplicatedStore.FOLDER + self;
         Path common = settings.path("folder", "reknit-store").resolve(own);
@@ -267,7 +270,7 @@ public record ClusterSettings(
         return Objects.requireNonNull(folder.toAbsolutePath().getParent());
     }
 
-    /** Returns a configured member, with whichever folder it has now. */
+    /** Returns a configured member as a peer that matches any folder id. */
     public Peer peer(String member) {
         return new Peer(member, Objects.requireNonNull(members.get(member)));
     }

@@ -93,7 +93,10 @@ final class PemFiles implements Tls.Credentials {
         }
     }
 
-    /** During a renewal, one file may be new and the other still old. A test signature detects that. */
+    /**
+     * Parses the private key, and checks with a test signature that it matches the certificate. During a renewal, one
+     * file may be new while the other is still old.
+     */
     private PrivateKey privateKey(String pem, PublicKey certified) {
         String algorithm = certified.getAlgorithm();
         try {

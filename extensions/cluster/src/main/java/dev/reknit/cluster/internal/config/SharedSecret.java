@@ -33,12 +33,18 @@ import org.wildfly.security.x500.cert.X509CertificateBuilder;
 final class SharedSecret extends X509ExtendedTrustManager implements Tls.Credentials {
     static final String SECRET = "secret";
 
-    /** Accepted from other members, but never presented. */
+    /**
+     * The property for a second secret, which this member accepts from other members but never uses for its own
+     * certificate.
+     */
     static final String SECONDARY = "secondarySecret";
 
     private static final String HMAC = "HmacSHA256";
 
-    /** Anyone who connects receives a certificate, and can test guesses against it offline. */
+    /**
+     * The minimum length of a secret. Anyone who connects receives a certificate, and can use it to test guesses of the
+     * secret offline.
+     */
     private static final int MIN_LENGTH = 32;
 
     private final StoreSettings settings;

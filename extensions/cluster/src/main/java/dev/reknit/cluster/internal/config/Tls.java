@@ -82,7 +82,9 @@ public final class Tls {
      *
      * @throws IllegalArgumentException if the new ones are invalid; the previous ones stay in use
      */
-    @SuppressWarnings("ReferenceEquality") // After a change of trust alone, the identity is new but equal.
+    @SuppressWarnings(
+            "ReferenceEquality") // If only the trusted certificates have changed, the identity is a new but equal
+    // instance.
     public boolean reload() {
         Identity loaded = credentials.load();
         if (loaded == identity) {
@@ -92,7 +94,10 @@ public final class Tls {
         return true;
     }
 
-    /** Returns the first certificate of the chain that is overdue for renewal. For the thread that reloads. */
+    /**
+     * Returns the first certificate of the chain that is overdue for renewal. Must be called by the thread that reloads
+     * the credentials.
+     */
     public Optional<X509Certificate> expiring(Instant now) {
         return identity.chain().stream().filter(each -> expiresSoon(each, now)).findFirst();
     }

@@ -17,12 +17,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings this member into its cluster, and back into it after a failure. A member with an empty folder may be new, or
- * may have lost its acknowledgements and votes, so it does not vote until the leader admits it ({@link Membership}). A
- * member with damaged files is rebuilt the same way. One that cannot write stops until its disk accepts writes again.
+ * Joins this member to its cluster, and rejoins it after a failure. A member with an empty folder may be new, or may
+ * have lost its acknowledgements and votes, so it does not vote until the leader admits it ({@link Membership}). A
+ * member with damaged files is rebuilt the same way. A member that cannot write stops until its disk accepts writes
+ * again.
  *
- * <p>If all members are running and none has a group, one founds it: the first by name among those with existing data,
- * or else among all. Not thread-safe.
+ * <p>If all members are running and none has a Raft group, one member founds the group. The founder is the first by
+ * name among the members with existing data, or among all members if none has data. Not thread-safe.
  */
 public final class Admission {
     private static final long MIN_RESTART_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -74,7 +75,10 @@ public final class Admission {
         }
     }
 
-    /** The first start after the disk is back may fail for another reason, so any later one counts too. */
+    /**
+     * Reports that the storage has recovered, once the server is running again. The first start after the disk has
+     * recovered may fail for another reason, so any later start counts too.
+     */
     private void reportRecovery() {
         if (awaitsDisk && !node.hasStopped()) {
             awaitsDisk = false;
@@ -87,7 +91,10 @@ public final class Admission {
         return own != Report.NO_GENERATION && all.stream().anyMatch(each -> each.generation() > own);
     }
 
-    /** A listener has promised nothing, so it restarts with an empty log after any failure. */
+    /**
+     * Takes the next step for a listener. A listener has given no votes or acknowledgements that count, so it restarts
+     * with an empty log after any failure.
+     */
     private void listen(List<Report> all) throws IOException {
         Report own = reports.own();
         Report leader = leader(all, own);
@@ -169,7 +176,7 @@ public final class Admission {
         }
     }
 
-    /** Backs off while restarts do not last. */
+    /** Returns whether a restart is due. The delay grows while the server keeps failing soon after each restart. */
     private boolean isRestartDue() {
         long elapsed = System.nanoTime() - restartedNanos;
         if (elapsed < restartDelayNanos) {

@@ -35,9 +35,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The store that this application had before it became a member, or that was restored from a backup. The cluster starts
- * with its objects, and records their fingerprints. So data that was never imported is recognized, and a removed object
- * is not imported again. The store is open only while it is used. Thread-safe.
+ * The store that this application used before it became a cluster member, or that was restored from a backup. The
+ * cluster starts with the objects of this store, and records their fingerprints. The fingerprints reveal data that was
+ * never imported, and prevent a removed object from being imported again. The store is open only while it is in use.
+ * Thread-safe.
  */
 public final class FormerStore {
     /** The suffix of the log files of a folder store. */
@@ -53,7 +54,7 @@ public final class FormerStore {
     private final Monitor monitor;
     private final Map<Member, Stored> objects = new ConcurrentHashMap<>();
 
-    /** The objects whose latest instance got its state from here. */
+    /** The objects whose latest instance was recovered from this store. */
     private final Set<Member> recovered = ConcurrentHashMap.newKeySet();
 
     private final long fingerprint;
@@ -96,7 +97,10 @@ public final class FormerStore {
         return objects.isEmpty();
     }
 
-    /** Recovers a new instance from here, if only its class can read the object and the cluster may still need it. */
+    /**
+     * Recovers a new instance from this store, if the object can be read only with its class and the cluster may still
+     * need the object.
+     */
     public void recover(Member object, Consumer<Store> recovery) {
         Stored stored = objects.get(object);
         if (stored == null || stored.readable || !canImport(object)) {
@@ -113,7 +117,7 @@ public final class FormerStore {
         return recovered.contains(object);
     }
 
-    /** Returns whether the cluster lacks an object, and is to take it from here. */
+    /** Returns whether the cluster lacks an object and should import it from this store. */
     public boolean canImport(Member object) {
         if (!objects.containsKey(object) || state.find(object) != null) {
             return false;
@@ -142,7 +146,10 @@ public final class FormerStore {
         }
     }
 
-    /** Appends the first state of an object to the log: the one stored here, or else that of its instance. */
+    /**
+     * Appends the initial state of an object to the log. Uses the state in this store if it can be imported, and
+     * otherwise the state of the instance.
+     */
     public void create(Member object, byte[] initial, Consumer<Command> log) {
         Stored stored = canImport(object) ? objects.get(object) : null;
         if (stored != null && stored.readable) {

@@ -26,7 +26,7 @@ public final class Health {
     private final Monitor monitor;
     private volatile Progress progress;
 
-    /** The place of a call that does not return while this member proposes its outcome. */
+    /** The place of a call that hangs while this member executes it for a proposal. */
     private volatile long hangingCall = Decisions.NONE;
 
     /** The state machine that {@link #progress} describes. A restarted server has a new one. */
@@ -84,7 +84,10 @@ public final class Health {
         return hasQuorum() && fault().isEmpty();
     }
 
-    /** A stopped object does not count: the member serves the others, and a rolling update must be able to proceed. */
+    /**
+     * Returns whether this member is ready. A stopped object does not affect readiness, because the member still serves
+     * the other objects, and a rolling update must be able to proceed.
+     */
     public boolean isReady() {
         return hasQuorum() && serverFault().isEmpty() && sampled == node.machine() && progress.isCaughtUp();
     }

@@ -12,12 +12,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Admits and evicts non-voting members on the leader. They do not affect the quorum, so neither needs an operator. An
- * evicted listener that is still running applies again.
+ * Admits and evicts non-voting members (listeners) on the leader. Listeners do not affect the quorum, so neither action
+ * needs an operator. An evicted listener that is still running requests admission again.
  *
- * <p>Ratis 3.3.0 treats a listener as catching up for as long as the leader that admitted it leads. Any later admission
- * therefore waits for it, and a failed admission stops replication to it. So unreachable listeners are evicted before
- * each admission, and so are those to which the leader no longer replicates. {@link Membership} serializes all calls.
+ * <p>Ratis 3.3.0 treats a listener as catching up for as long as the leader that admitted it stays leader. Any later
+ * admission therefore waits for that listener, and a failed admission stops replication to it. For this reason, each
+ * admission first evicts the listeners that are unreachable or to which the leader no longer replicates.
+ * {@link Membership} serializes all calls.
  */
 public final class Listeners {
     private static final int SILENT_ELECTION_TIMEOUTS = 3;

@@ -27,9 +27,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the membership and the leader. Any member asks; the leader decides. Without an operator it admits only
- * listeners, configured voters that never were members, and voters with the name and address of an unreachable one. So
- * two processes with one name do not displace each other, and a removed voter stays out. Thread-safe.
+ * Changes the membership and the leader. Any member can request a change, and the leader decides. Without an operator,
+ * the leader admits only listeners, configured voters that have never been members, and voters with the name and
+ * address of an unreachable voter. As a result, two processes with the same name do not displace each other, and a
+ * removed voter cannot rejoin by itself. Thread-safe.
  */
 public final class Membership {
     /** The time limit of a membership change, during which a new member receives all objects. */
@@ -128,7 +129,7 @@ public final class Membership {
         }
     }
 
-    /** Returns the member that answers at a peer's address, and throws if that is another one. */
+    /** Returns the member that answers at a peer's address, and throws if it is not the expected peer. */
     Peer checkAddress(Peer peer) {
         Report there = reports.of(peer.anyFolder());
         if (!there.answers()) {
@@ -257,7 +258,7 @@ public final class Membership {
                 node.handOver(next.get().peer());
             }
         } catch (IOException | RequestException away) {
-            // The others elect one.
+            // The transfer has failed, so the other members will elect a leader.
         }
     }
 

@@ -3,12 +3,12 @@ package dev.reknit.cluster.internal.members;
 import java.time.Duration;
 
 /**
- * Decides from periodic samples whether a member has caught up, and whether it has stalled. Under load a member is
- * always a few entries behind, so it has caught up when it has applied what the leader had at the previous sample. One
- * thread samples; any may read.
+ * Decides from periodic samples whether a member has caught up, and whether it has stalled. Under load, a member is
+ * always a few entries behind. It therefore counts as caught up when it has applied all entries that the leader had
+ * applied at the previous sample. One thread takes samples; any thread may read.
  */
 final class Progress {
-    /** Stands for the leader's index while there is no leader. */
+    /** The placeholder for the leader's index while there is no leader. */
     static final long UNKNOWN = Long.MAX_VALUE;
 
     private final long toleranceNanos;

@@ -121,7 +121,7 @@ public final class Reports {
                 .toList();
     }
 
-    /** Returns whether all members can read a batch. That is certain once the log has one. */
+    /** Returns whether all members can read a batch. This is certain once the log contains a batch. */
     public boolean allKnowBatches() {
         return updated || state.batched() > 0;
     }
@@ -135,7 +135,10 @@ public final class Reports {
         return Futures.join(ask(peer));
     }
 
-    /** Returns the members that have former stores, if those differ. A cluster can start from only one. */
+    /**
+     * Returns the members that have former stores, if those stores differ. A cluster can start from only one former
+     * store.
+     */
     List<String> conflictingStores(List<Report> all) {
         List<Peer> owners =
                 all.stream().filter(Report::hasFormerStore).map(Report::peer).toList();

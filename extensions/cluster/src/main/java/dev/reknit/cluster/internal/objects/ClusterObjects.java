@@ -92,8 +92,11 @@ public final class ClusterObjects {
     @Nullable
     public Object call(Replica replica, byte[] call, String method, CallMemory memory) throws Throwable {
         while (true) {
-            if (memory.content() == null) { // Otherwise an earlier attempt has sent it, and it may have been applied.
-                reads.awaitOnce(method); // A copy for a gap that it finds only later could include this call.
+            if (memory.content()
+                    == null) { // Otherwise an earlier attempt has already sent the call, which may have been applied.
+                reads.awaitOnce(
+                        method); // Catch up first. If a gap were found only later, the state copied to fill it could
+                // already include this call.
                 create(replica, method);
                 checkUsable(replica, method, false);
             }
@@ -107,7 +110,10 @@ public final class ClusterObjects {
         }
     }
 
-    /** As {@link ReplicatedStore#awaitNewest}. An object that does not exist reads as its constructor left it. */
+    /**
+     * Implements {@link ReplicatedStore#awaitNewest}. An object that does not exist is read in the state that its
+     * constructor created.
+     */
     public void awaitNewest(Replica replica, String method) {
         Member object = replica.member();
         int generation;
@@ -146,7 +152,10 @@ public final class ClusterObjects {
         return live;
     }
 
-    /** Throws if the instance cannot execute the applied calls. Only a read has to wait until it has. */
+    /**
+     * Throws if the instance cannot execute the applied calls. Only a read also waits until the instance has executed
+     * them.
+     */
     private void checkUsable(Replica replica, String method, boolean isRead) {
         ObjectState object = state.find(replica.member());
         if (object != null && object.isUnconfirmed()) {

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Folds calls into the states of their objects, so that heap and snapshots do not grow with history. For a passive
- * object whose state is not in the log, a temporary stand-in executes the calls. If its class allows none, or it
- * computes another outcome, the state is copied from a member that has executed them. Neither holds the monitor of the
- * state. Thread-safe.
+ * object whose state is not in the log, a temporary instance (a stand-in) executes the calls. If the object's class
+ * allows no stand-in, or the stand-in computes a different outcome, the state is copied from a member that has executed
+ * the calls. Neither the execution nor the copy holds the monitor of the state. Thread-safe.
  */
 public final class Compaction {
     private final ReplicatedState state;
@@ -26,7 +26,9 @@ public final class Compaction {
     private final ReplicaStandIns standIns;
     private final boolean usesStandIns;
 
-    /** Until then, members that are still starting are waited for before calls from a snapshot are replayed. */
+    /**
+     * Until this time, this member waits for members that are still starting before it replays calls from a snapshot.
+     */
     private final long waitUntilNanos;
 
     public Compaction(
@@ -73,7 +75,10 @@ public final class Compaction {
         boolean unused = transfers.copy(left, transfers.others(), ObjectState::needsCompaction);
     }
 
-    /** Prefers the state of another member to a replay of the calls that a snapshot has retained. */
+    /**
+     * Confirms objects by copying their states from other members, which is preferred to replaying the calls that a
+     * snapshot has retained.
+     */
     void confirm(List<ObjectState> objects, boolean waitsForMembers) {
         if (transfers.copy(objects, transfers.others(), ObjectState::isUnconfirmed) || !waitsForMembers) {
             objects.forEach(each -> each.unconfirmed(false));
@@ -109,7 +114,10 @@ public final class Compaction {
         return result == null || result.index() < view.lastIndex() ? null : result.state();
     }
 
-    /** Executes either the calls from before the cluster recorded outcomes, or else the recorded ones. */
+    /**
+     * Executes the calls that predate recorded outcomes. If there are no such calls, executes the calls that have
+     * recorded outcomes.
+     */
     private @Nullable Saved execute(ObjectState.View view) {
         Member object = view.of().object();
         Saved all = view.saved();

@@ -37,13 +37,16 @@ import java.util.function.BinaryOperator;
 
 /**
  * Finds and repairs objects that differ between members. The leader appends an entry at which each member samples its
- * objects. Each hashes them while calls continue, asks the others for their hashes, and picks the same winner: the
- * state from which the last caller got its result. One thread {@linkplain #step drives} it; any may ask for the hashes.
+ * objects. Each member hashes its sample while calls continue, and asks the other members for their hashes. All members
+ * pick the same winner: the state from which the last caller got its result. One thread {@linkplain #step drives} the
+ * comparison; any thread may ask for the hashes.
  */
 public final class Comparison {
     /**
-     * Applies if no member is known to have answered the last call. Prefers the state that most instances of the
-     * application have computed, since stand-ins and copies answer no caller; then the one that last answered a caller; then the most frequent. The first member by name breaks a tie.
+     * The order of preference if no member is known to have answered the last call. The first criterion is how many
+     * instances of the application have computed a state, since stand-ins and copies answer no caller. The second is
+     * which state most recently answered a caller, and the third is how many members have the state. The first member
+     * by name breaks a tie.
      */
     private static final Comparator<Map<Peer, Vote>> PREFERRED = Comparator.<Map<Peer, Vote>>comparingLong(
                     group -> group.values().stream().filter(Vote::executed).count())
@@ -71,7 +74,10 @@ public final class Comparison {
     private final Map<ObjectState, Set<Peer>> diverged = new HashMap<>();
 
     private volatile Hashes own = new Hashes(0, Map.of());
-    /** The place of each object's last call in the sample; empty while members of an older release rank without it. */
+    /**
+     * The place of each object's last call in the sample. Empty while the cluster has members of an older release,
+     * which rank states without this information.
+     */
     private final Map<Member, Long> lastCalls = new HashMap<>();
 
     private boolean ranked;

@@ -30,8 +30,8 @@ import org.apache.ratis.util.FileUtils;
 
 /**
  * Deletes every file of this member that may hold data of an erased object. The replicated state records only the index
- * of the last erasure. So a member that was absent, or crashed halfway, finds its work by looking at its files.
- * Thread-safe; backups hold the monitor while they write their copy.
+ * of the last erasure, so a member that was absent, or crashed during an erasure, inspects its files to find what
+ * remains to be deleted. Thread-safe; backups hold the monitor while they write their copy.
  */
 public final class Erasure {
     private static final String OPERATION = "Checkpoints.delete";
@@ -94,7 +94,7 @@ public final class Erasure {
         }
     }
 
-    /** Finishes an erasure, after leaving its initiator one round to do so. */
+    /** Completes a pending erasure. Waits one round first, to let the member that started the erasure complete it. */
     public synchronized void resume() throws IOException {
         if (noticed == state.erasedAt()) {
             erase();
@@ -115,7 +115,7 @@ public final class Erasure {
             FileUtils.deleteFully(aside);
         }
         if (Files.exists(backupCopy())) {
-            FolderStore.open(backupCopy(), settings.files()).close(); // Throws while a backup reads it.
+            FolderStore.open(backupCopy(), settings.files()).close(); // Throws while a backup is reading the copy.
             FileUtils.deleteFully(backupCopy());
         }
         MemberFolder.fsyncFolderOf(aside.toAbsolutePath());
@@ -149,7 +149,10 @@ public final class Erasure {
         }
     }
 
-    /** Ratis deletes only closed segments, and closes one when it is full. Returns the first index of the next. */
+    /**
+     * Fills the open log segment, and returns the first index of the next segment. Ratis deletes only closed segments,
+     * and closes a segment when it is full.
+     */
     private long startSegmentAfter(long index) {
         while (true) {
             Long next = LogFiles.of(settings).segments().higherKey(index);

@@ -50,7 +50,10 @@ public final class Outcomes implements Calls.OutcomeWaits {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** How long a waiting caller or reader leaves a proposal to the member of the first undecided call. */
+    /**
+     * How long a waiting caller or reader lets the member that submitted the first undecided call make the proposal,
+     * before this member takes over.
+     */
     private static final long TAKEOVER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** The takeover delay if no caller is waiting on this member. */
@@ -70,7 +73,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
     private final StateTransfers transfers;
     private final Monitor monitor;
 
-    /** The objects whose state a thread is copying, while the others wait. */
+    /** The objects whose state one thread is copying. Other threads wait for that copy. */
     private final Set<ObjectState> copying = ConcurrentHashMap.newKeySet();
 
     public Outcomes(
@@ -115,8 +118,9 @@ public final class Outcomes implements Calls.OutcomeWaits {
     // ---- for callers
 
     /**
-     * Waits until an instance holds the calls that this member has applied. A linearizable read also waits for the
-     * undecided ones: the holder of a lock must see the calls that its predecessor has got into the log.
+     * Waits until an instance has executed the calls that this member has applied. A linearizable read also waits for
+     * the undecided calls, because the holder of a lock must see all calls that the previous holder appended to the
+     * log.
      */
     void awaitReadable(ObjectState object, String method) {
         long place = node.machine().place();
@@ -128,7 +132,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
         }
     }
 
-    /** Keeps a call out of the log while its instance lacks an earlier outcome. */
+    /** Delays a call, before it is appended to the log, while its instance lacks the outcome of an earlier call. */
     void awaitCallable(ObjectState object, String method) {
         long gap = object.gap();
         if (gap != Decisions.NONE) {
@@ -164,7 +168,8 @@ public final class Outcomes implements Calls.OutcomeWaits {
             if (!object.isBehind(place) || (outcome != null && outcome.isDone())) {
                 return;
             }
-            // Another method may hold the instance for as long as it likes.
+            // Extend the deadline while another method holds the instance's lock, since that method may run
+            // indefinitely.
             deadline = live.isBlocked() ? System.nanoTime() + timeout : deadline;
             if (!reads.mayWait(deadline)) {
                 throw refusal(object, live, method);
@@ -201,7 +206,9 @@ public final class Outcomes implements Calls.OutcomeWaits {
         try {
             boolean unused = transfers.copy(own, transfers.others(), ObjectState::hasGap);
             if (own.stream().anyMatch(each -> !each.hasGap())) {
-                node.machine().saveSoon(); // After a restart, this member could not compute those states.
+                node.machine()
+                        .saveSoon(); // Request a snapshot, because this member could not recompute the copied states
+                // after a restart.
             }
         } finally {
             own.forEach(copying::remove);
@@ -210,7 +217,9 @@ public final class Outcomes implements Calls.OutcomeWaits {
 
     // ---- in the background
 
-    /** Moves on the instances for which no caller waits, and reports differences. */
+    /**
+     * Advances the instances for which no caller is waiting, and reports outcomes that this member could not reproduce.
+     */
     public void maintain() {
         state.changed(each -> each.isOverdue(IDLE_TAKEOVER_NANOS))
                 .forEach(each -> state.with(each, ObjectState::propose));

@@ -44,7 +44,7 @@ public final class Snapshots {
         this.reads = reads;
     }
 
-    /** Writes a snapshot if one is due, and otherwise keeps the calls in memory few. */
+    /** Writes a snapshot if one is due. Otherwise compacts small objects, to limit the number of calls in memory. */
     public void maintain() throws IOException {
         if (node.machine().isSaveDue() || state.isSnapshotDue()) {
             write();
@@ -59,7 +59,7 @@ public final class Snapshots {
         compaction.compactAll();
         state.awaitBacklogs(BRIEF_NANOS);
         if (index() == node.machine().applied().getIndex() && (node.machine().isSaveDue() || state.isSnapshotDue())) {
-            // Ratis writes one snapshot per index.
+            // Append an empty entry, because Ratis writes only one snapshot per index.
             reads.await(calls.append(Command.nothing(), "A snapshot"), "A snapshot");
         }
         node.save();

@@ -170,7 +170,7 @@ public final class StateTransfers {
      * by its missing reports.
      */
     private byte[] ask(Peer source, Request request, Wire.Writer content) {
-        if (node.listeners().contains(source)) { // Only voters are asked for reports all the time.
+        if (node.listeners().contains(source)) { // Ping a listener first, because only voters are polled continuously.
             var unused = Futures.join(connections.ask(source, Request.CLOCK, to -> {}, PING));
         }
         CompletableFuture<byte[]> answer = null;

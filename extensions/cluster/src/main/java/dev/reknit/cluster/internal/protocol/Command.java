@@ -64,8 +64,8 @@ public sealed interface Command {
     }
 
     /**
-     * Two or more calls or decisions, which are applied as if each had its own entry. The first release cannot read it; see
-     * {@code Reports.allKnowBatches}.
+     * Two or more calls or decisions, which are applied as if each had its own entry. The first release cannot read it;
+     * see {@code Reports.allKnowBatches}.
      */
     record Batch(List<Command> commands) implements Command {
         @Override
@@ -93,10 +93,10 @@ public sealed interface Command {
     }
 
     /**
-     * One chunk of the initial state of a new object. The first state that is complete in the log counts.
+     * One chunk of the initial state of a new object. The first state whose chunks are all in the log is used.
      *
      * @param withCalls whether the state is followed by calls to replay
-     * @param founding distinguishes the chunks from those of a state that another member offers
+     * @param founding distinguishes these chunks from the chunks of a state that another member offers
      */
     record Found(boolean withCalls, Member object, UUID founding, int part, int parts, byte[] bytes)
             implements Command {
@@ -203,9 +203,10 @@ public sealed interface Command {
     }
 
     /**
-     * Removes objects. It is numbered like a call, so that a duplicate does not remove their successors.
+     * Removes objects. The command is numbered like a call, so that a duplicate does not remove objects that were
+     * created again under the same keys.
      *
-     * @param erase whether each member also deletes them from its files
+     * @param erase whether each member also deletes the objects from its files
      */
     record Remove(UUID process, long number, boolean erase, List<Member> objects) implements Command {
         @Override
@@ -246,9 +247,14 @@ public sealed interface Command {
         }
     }
 
-    /** Proposes the outcome of the first undecided calls of an object. The first proposal for them in the log counts. */
+    /**
+     * Proposes the outcome of the first undecided calls of an object. The first proposal for these calls in the log
+     * wins.
+     */
     record Decide(Member object, RecordedOutcome outcome, List<Result> results) implements Command {
-        /** The result of one call. {@code encoded} is empty if the call threw, or its result does not fit into the log. */
+        /**
+         * The result of one call. {@code encoded} is empty if the call threw, or its result does not fit into the log.
+         */
         public record Result(long place, boolean threw, byte[] encoded) {}
 
         @Override
@@ -272,7 +278,10 @@ public sealed interface Command {
         }
     }
 
-    /** Reports that a member has failed to reproduce outcomes of some large objects, so proposals should carry their states. */
+    /**
+     * Reports that a member has failed to reproduce outcomes of some large objects, so proposals should carry their
+     * states.
+     */
     record Differ(List<Member> objects) implements Command {
         @Override
         public void write(DataOutput to) throws IOException {

@@ -8,7 +8,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 /**
  * The end of one member's log, including uncommitted entries.
  *
- * @param last its last entry. If that is lost with its leader, an entry of a later term follows all committed ones
+ * @param last the last entry of the log. If this entry is lost together with its leader, an entry of a later term
+ *     follows all committed entries
  * @param members the membership, as far as that member knows
  */
 public record LogEnd(TermIndex last, Roster members) {

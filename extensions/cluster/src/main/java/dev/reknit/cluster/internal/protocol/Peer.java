@@ -15,7 +15,7 @@ import org.apache.ratis.protocol.RaftPeer;
 public record Peer(String id, String address) {
     public static final String SEPARATOR = "~";
 
-    /** Ends the id of a non-voting member, so that no id ever changes its role. */
+    /** The suffix of the id of a non-voting member. It ensures that an id never changes its role. */
     public static final String LISTENER = SEPARATOR + "listener";
 
     public static Peer of(RaftPeer peer) {

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * The effect of consecutive calls on one object, as the member that proposed it has computed it.
+ * The effect of consecutive calls on one object, as computed by the proposing member.
  *
  * @param first the place of the first call
  * @param last the place of the last call
- * @param fingerprint of the changes, against which the other members check theirs
+ * @param fingerprint the fingerprint of the changes, which the other members compare with their own
  * @param state the object after the last call; empty if it is too large for the log
  */
 public record RecordedOutcome(long first, long last, byte[] fingerprint, byte[] state) {

@@ -7,7 +7,7 @@ import org.apache.ratis.server.RaftConfiguration;
 /**
  * The membership according to one log entry.
  *
- * @param ids of the members, and during a change also of the previous ones, as one string
+ * @param ids the ids of the members as one string; during a membership change, also the ids of the previous members
  */
 public record Roster(long index, String ids) {
     public static Roster of(RaftConfiguration members) {
@@ -27,8 +27,8 @@ public record Roster(long index, String ids) {
     }
 
     /**
-     * Returns whether this is a later, different membership. Each new leader repeats the current one, and Ratis may
-     * miss that entry.
+     * Returns whether this is a later, different membership. A later index alone is not enough, because each new leader
+     * appends the current membership again, and Ratis may miss that entry.
      */
     public boolean replaces(Roster other) {
         return index > other.index && !ids.equals(other.ids);

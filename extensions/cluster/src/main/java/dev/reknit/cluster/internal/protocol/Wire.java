@@ -118,7 +118,7 @@ public final class Wire {
         return bytes;
     }
 
-    /** {@code indexed}: false for snapshots of the first version, which have no indexes. */
+    /** Reads a saved object. {@code indexed} is false for snapshots of the first version, which have no indexes. */
     public static ReplicatedStore.Saved readSaved(DataInput from, boolean indexed) throws IOException {
         byte[] state = readBytes(from);
         long index = indexed ? from.readLong() : 0;

@@ -16,10 +16,10 @@ record AppendReplies(Backtracking backtracking, DurableAcknowledgements acknowle
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Map<Long, Long> heartbeats = new ConcurrentHashMap<>(); // The previous index of each, by its call id.
+        Map<Long, Long> heartbeats = new ConcurrentHashMap<>(); // The previous log index of each heartbeat, by call id.
         ServerCall<Q, A> corrected = new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
             @Override
-            @SuppressWarnings("unchecked") // The replacement has the class of the message.
+            @SuppressWarnings("unchecked") // The corrected reply has the same class as the original message.
             public void sendMessage(A message) {
                 super.sendMessage(
                         message instanceof AppendEntriesReplyProto reply ? (A) correct(reply, heartbeats) : message);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * minutes. Going back too far is safe: the follower keeps the entries that match.
  */
 record Backtracking(Supplier<RaftServer.@Nullable Division> member) {
-    /** Each step is this many times the distance from the end of the log. */
+    /** Each step goes back by this multiple of the current distance from the end of the log. */
     private static final int GROWTH = 16;
 
     /** Moves the index in a rejection back, but not to entries that Ratis would reject as committed. */

@@ -52,7 +52,10 @@ public record LogFiles(NavigableMap<Long, Path> segments, Map<Path, Long> snapsh
         }
     }
 
-    /** Returns the last entry to purge so that at most {@code bytes} remain before the segment of an entry. */
+    /**
+     * Returns the last entry to purge, so that at most {@code bytes} remain before the segment that contains the given
+     * entry. Returns -1 if nothing needs to be purged.
+     */
     public long excessBefore(long index, long bytes) {
         long left = bytes;
         long next = -1;
@@ -73,9 +76,9 @@ public record LogFiles(NavigableMap<Long, Path> segments, Map<Path, Long> snapsh
     }
 
     /**
-     * Returns the last segment if its header is zeroed although entries follow, otherwise null. Ratis would delete it as
-     * empty, and the member would vote without entries that it has acknowledged. No crash leaves such a file, since the
-     * header is fsynced before the first entry.
+     * Returns the last segment if its header is zeroed although entries follow, otherwise null. Ratis would delete it
+     * as empty, and the member would vote without entries that it has acknowledged. No crash leaves such a file, since
+     * the header is fsynced before the first entry.
      */
     @Nullable
     Path headless() throws IOException {
@@ -91,8 +94,9 @@ public record LogFiles(NavigableMap<Long, Path> segments, Map<Path, Long> snapsh
     }
 
     /**
-     * Fsyncs the last segment and the names of all. After a crash of the process, its last entries may be only in the page
-     * cache. Ratis 3.3.0 counts all that it reads at its start as flushed, so the member would acknowledge them.
+     * Fsyncs the last segment and the directory that contains the segments. After a process crash, the last entries may
+     * exist only in the page cache. Ratis 3.3.0 treats every entry that it reads at start-up as flushed, so the member
+     * would acknowledge entries that are not durable.
      */
     void syncLastSegment() throws IOException {
         if (!segments.isEmpty()) {

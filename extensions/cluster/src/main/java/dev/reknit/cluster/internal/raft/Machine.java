@@ -61,10 +61,10 @@ public final class Machine extends BaseStateMachine {
     private final Truncations truncations = new Truncations();
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
 
-    /** Is notified after each applied entry. */
+    /** The monitor that is notified after each applied entry. */
     private final Object progress = new Object();
 
-    /** How many bytes of entries may come until a snapshot is due. */
+    /** The number of entry bytes that remain until a snapshot is due. */
     private final AtomicLong bytesUntilSnapshot = new AtomicLong(UNSAVED_BYTES);
 
     private volatile TermIndex applied = TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX);
@@ -118,7 +118,8 @@ public final class Machine extends BaseStateMachine {
             return;
         }
         File file = newest.getFile().getPath().toFile();
-        MD5Hash saved = newest.getFile().getFileDigest(); // None after a crash right behind the first snapshot.
+        MD5Hash saved = newest.getFile()
+                .getFileDigest(); // Null after a crash immediately after the first snapshot was written.
         if (saved != null && !saved.equals(MD5FileUtil.computeMd5ForFile(file))) {
             throw new IOException(file + " does not have its checksum");
         }
@@ -130,7 +131,10 @@ public final class Machine extends BaseStateMachine {
         advance();
     }
 
-    /** Writes a durable snapshot. Returns no index, up to which Ratis would purge: {@code Snapshots} does that. */
+    /**
+     * Writes a durable snapshot. Returns no valid index, because Ratis would purge the log up to that index.
+     * {@code Snapshots} purges the log instead.
+     */
     @Override
     public long takeSnapshot() throws IOException {
         TermIndex last = getLastAppliedTermIndex();
@@ -144,7 +148,7 @@ public final class Machine extends BaseStateMachine {
             if (members != null) {
                 metadata.restoreMembers(members);
             }
-            if (!Files.exists(file)) { // Else the checksum beside it would be wrong for a moment.
+            if (!Files.exists(file)) { // Rewriting an existing snapshot would briefly invalidate its checksum file.
                 MemberFolder.replace(file, state::write);
             }
             info = new FileInfo(file, RaftMetadata.writeChecksum(file.toFile()));
@@ -215,8 +219,9 @@ public final class Machine extends BaseStateMachine {
     }
 
     /**
-     * Keeps a new leader from starting, because it counts its own flush index towards the majority. Ratis 3.3.0 holds back
-     * a follower with pending writes from elections, but only until that gets a vote request.
+     * Delays the start of a new leader until its pending log truncations are done, because a leader counts its own
+     * flush index towards the majority. Ratis 3.3.0 keeps a follower with pending writes from starting an election, but
+     * only until the follower receives a vote request.
      */
     private void awaitTruncations() {
         while (truncations.needWriter()) {
@@ -245,7 +250,9 @@ public final class Machine extends BaseStateMachine {
         return truncations.affect(index);
     }
 
-    /** Ratis rejects all later entries, but keeps running. */
+    /**
+     * Records that the log cannot be written. After such a failure, Ratis rejects all later entries but keeps running.
+     */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
         if (logFailure == null) {

@@ -20,8 +20,8 @@ import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folder of a member. It holds the member's id: with another folder it is another member, because it has forgotten
- * its acknowledgements and votes.
+ * The folder of a member, which also holds the member's id. A process with a different folder is a different member,
+ * because it has lost its acknowledgements and votes.
  */
 public final class MemberFolder implements AutoCloseable {
     static final String ID_FILE = "member";
@@ -46,7 +46,7 @@ public final class MemberFolder implements AutoCloseable {
         try {
             locked = lock.tryLock() != null;
         } catch (OverlappingFileLockException inThisProcess) {
-            // As if it were another.
+            // This process already holds the lock, which is treated like a lock of another process.
         }
         if (!locked) {
             lock.close();
@@ -55,7 +55,7 @@ public final class MemberFolder implements AutoCloseable {
         }
     }
 
-    /** Returns the id of the member, which is new if there is no log. */
+    /** Returns the id of the member. Generates a new id if there is no log. */
     String id() throws IOException {
         Path idFile = folder.resolve(ID_FILE);
         if (!hasLog()) {
@@ -115,7 +115,7 @@ public final class MemberFolder implements AutoCloseable {
         return hasLog() && Files.exists(folder.resolve(FENCED));
     }
 
-    /** Tries whether the disk accepts the largest log entry. Returns the failure, or null if it does. */
+    /** Tests whether the disk accepts the largest log entry. Returns the failure, or null if the write succeeds. */
     @Nullable
     String probe() {
         try {

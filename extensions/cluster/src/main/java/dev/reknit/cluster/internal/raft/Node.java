@@ -62,14 +62,16 @@ public final class Node implements AutoCloseable {
     private final PeerService service;
     private final Monitor monitor;
 
-    /** A snapshot that fails waits for its timeout, and must not delay stopping the server. */
+    /**
+     * A separate lock for snapshots. A failing snapshot waits for its timeout, and must not delay stopping the server.
+     */
     private final Object saving = new Object();
 
     private volatile Peer self;
     private volatile Machine machine;
     private volatile @Nullable RaftServer server;
 
-    /** Describes the damage to its files; null if there is none. */
+    /** Describes the damage to this member's files; null if there is none. */
     private volatile @Nullable String damage;
 
     /** Why the server is stopped until its disk accepts writes; otherwise null. */
@@ -216,7 +218,8 @@ public final class Node implements AutoCloseable {
         if (division() == null) {
             folder.join(clusterGeneration);
             generation = clusterGeneration;
-            // Ratis takes a server's role from its initial group. As a follower, a listener would call an election.
+            // Ratis takes a server's role from its initial group. A listener that started as a follower would start an
+            // election.
             RaftGroup members =
                     alone || self.isListener() ? RaftGroup.valueOf(group, self.forRatis()) : RaftGroup.valueOf(group);
             var unused = check(
@@ -311,7 +314,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Like {@link #division}, but returns null unless it is admitted and running. */
+    /** Like {@link #division}, but returns null unless this member is admitted and running. */
     public RaftServer.@Nullable Division member() {
         RaftServer.Division member = division();
         return member != null
@@ -358,7 +361,10 @@ public final class Node implements AutoCloseable {
         return member == null ? -1 : member.getRaftLog().getLastCommittedIndex();
     }
 
-    /** The order matters: until a truncation is done, the flush index counts the entries that a later term has replaced. */
+    /**
+     * Returns whether an entry is on disk. The order of the checks matters: until a truncation is done, the flush index
+     * counts the entries that a later term has replaced.
+     */
     private boolean isDurable(long index, long term) {
         RaftServer.Division any = division();
         return any != null
@@ -368,7 +374,9 @@ public final class Node implements AutoCloseable {
                 && any.getInfo().getCurrentTerm() <= term;
     }
 
-    /** Returns whether it has applied all entries that are on its disk, and more wait to be written. */
+    /**
+     * Returns whether this member has applied all entries on its disk, while further entries are waiting to be written.
+     */
     public boolean waitsForDisk() {
         RaftServer.Division member = member();
         if (member == null) {
@@ -384,7 +392,7 @@ public final class Node implements AutoCloseable {
     public LogEnd logEnd() {
         RaftServer.Division member = member();
         TermIndex logged = member == null ? null : member.getRaftLog().getLastEntryTermIndex();
-        // While a snapshot takes the place of the log, neither has its entries.
+        // While a snapshot is replacing the log, neither the log nor the snapshot contains the entries.
         if (member == null || !machine().getLifeCycleState().isRunning()) {
             throw RequestException.retryable("it has no log now");
         }
@@ -416,7 +424,7 @@ public final class Node implements AutoCloseable {
         return member != null && member.getInfo().isLeaderReady();
     }
 
-    /** Throws {@link RequestException} unless it leads. */
+    /** Throws {@link RequestException} unless this member is the leader. */
     public void checkLeads() {
         if (!leads()) {
             throw RequestException.retryable("member " + self.name() + " is not the leader");
@@ -484,8 +492,8 @@ public final class Node implements AutoCloseable {
                 .build();
         CompletableFuture<RaftClientReply> reply =
                 server().setConfigurationAsync(new SetConfigurationRequest(client, id(), group, number(), change));
-        // Ratis learns a newcomer's progress only from entries that it accepts. After a failed attempt it may have them
-        // all, and an idle cluster would wait for it forever.
+        // Ratis learns a new member's progress only from entries that the member accepts. After a failed attempt, the
+        // member may already have all entries, and an idle cluster would wait for it forever. So append empty entries.
         while (Futures.join(reply.copy().completeOnTimeout(null, 1, TimeUnit.SECONDS)) == null) {
             var unused = append(Command.nothing().encoded());
         }
@@ -503,8 +511,9 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Writes a snapshot, unless the last one has all applied entries. Ratis 3.3.0 never cancels the timer of a request, which
-     * then fails whichever later request is pending. And it completes a request with a snapshot that was begun earlier.
+     * Writes a snapshot, unless the last snapshot covers all applied entries. Works around two problems of Ratis 3.3.0.
+     * It never cancels the timer of a request, so the timer fails any later request that is pending when it fires. It
+     * may also complete a request with a snapshot that was started before the request.
      */
     public void save() throws IOException {
         synchronized (saving) {
@@ -525,8 +534,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Replaces Ratis's connections to a member at once. Ratis would give each old one three seconds to finish its streams,
-     * and keep using them meanwhile. An interrupt skips that wait.
+     * Replaces Ratis's connections to a member at once. Ratis would give each old one three seconds to finish its
+     * streams, and keep using them meanwhile. An interrupt skips that wait.
      */
     public void reconnect(Peer back) {
         RaftServer running = server;
@@ -541,8 +550,7 @@ public final class Node implements AutoCloseable {
         closing.start();
         try {
             while (closing.isAlive()) {
-                if (closing.getState()
-                        == Thread.State.TIMED_WAITING) { // Earlier, it could close a channel of the logger.
+                if (closing.getState() == Thread.State.TIMED_WAITING) { // Interrupting earlier could close a log file.
                     closing.interrupt();
                 }
                 closing.join(10);

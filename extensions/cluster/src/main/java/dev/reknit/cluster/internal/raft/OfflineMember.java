@@ -165,7 +165,10 @@ public final class OfflineMember {
         }
     }
 
-    /** Ratis takes a zeroed header, or an entry that reaches beyond the file, for the end of the segment. */
+    /**
+     * Checks that a segment was read completely. Ratis treats a zeroed header, or an entry that extends beyond the
+     * file, as the end of the segment.
+     */
     private static void checkFullyRead(Path segment, List<LogEntryProto> entries) throws IOException {
         long end = SegmentedRaftLogFormat.getHeaderLength();
         for (LogEntryProto each : entries) {
@@ -185,7 +188,7 @@ public final class OfflineMember {
                     .toList();
         }
         if (entry.getTerm() < last.getTerm()) {
-            return; // The snapshot includes or supersedes it.
+            return; // The snapshot includes or supersedes this entry.
         }
         highest = Math.max(highest, entry.getIndex());
         if (entry.getIndex() == last.getIndex() + 1) {

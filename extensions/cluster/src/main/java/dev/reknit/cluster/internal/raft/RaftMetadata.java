@@ -14,16 +14,19 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.util.MD5FileUtil;
 
 /**
- * Protects the small files of Ratis from a full disk. Ratis 3.3.0 renames a temporary file into place even if writing it
- * has failed, which empties the term, the member list or a snapshot's checksum. If that happened on most members, the
- * cluster would not start again.
+ * Protects the small files of Ratis from a full disk. Ratis 3.3.0 renames a temporary file into place even if writing
+ * it has failed, which empties the term, the member list or a snapshot's checksum. If that happened on most members,
+ * the cluster would not start again.
  */
 final class RaftMetadata {
     static final String FOLDER = "current";
     static final String TERM_FILE = "raft-meta";
     static final String MEMBERS_FILE = "raft-meta.conf";
 
-    /** Followed by a term. The file is empty, so that it fits on a full disk. */
+    /**
+     * The name prefix of a file that saves a term; the term follows the prefix. The file is empty, so that it can be
+     * created on a full disk.
+     */
     private static final String SAVED_TERM = "saved-term-";
 
     private final Path log;
@@ -41,14 +44,17 @@ final class RaftMetadata {
         return isEmpty(termFile);
     }
 
-    /** Saves the term of a stopped server for {@link #restoreTerm}, if its file has lost it. */
+    /** Saves the term of a stopped server for {@link #restoreTerm}, if the term file has lost its content. */
     void saveTerm(long term) throws IOException {
         if (hasLostTerm()) {
             MemberFolder.fsyncFolderOf(Files.write(log.resolve(SAVED_TERM + term), new byte[0]));
         }
     }
 
-    /** Restores a saved term before a start. The lost vote goes to the member itself, so that it cannot vote twice. */
+    /**
+     * Restores a saved term before the server starts. The lost vote is recorded as a vote for the member itself, so
+     * that the member cannot vote twice in that term.
+     */
     void restoreTerm(String member) throws IOException {
         List<String> saved = Stream.ofNullable(log.toFile().list())
                 .flatMap(Stream::of)

@@ -98,7 +98,10 @@ public final class RatisCheck {
         return all;
     }
 
-    /** For {@link AppendReplies} and {@code PeerService}, which pass on messages of any other class. */
+    /**
+     * Checks an assumption of {@link AppendReplies} and {@code PeerService}, which would pass on messages of an
+     * unexpected class unchanged.
+     */
     private static boolean appendsAreInterceptable() {
         var append = RaftServerProtocolServiceGrpc.getAppendEntriesMethod();
         return append.getRequestMarshaller() instanceof PrototypeMarshaller<?> request
@@ -107,7 +110,7 @@ public final class RatisCheck {
                 && reply.getMessageClass() == AppendEntriesReplyProto.class;
     }
 
-    /** For {@link Truncations}. */
+    /** Checks the assumptions of {@link Truncations}. */
     private static boolean awaitsTruncations(ClassLoader ratis) throws IOException, ReflectiveOperationException {
         var unusedField = Class.forName(SERVER + "raftlog.segmented.SegmentedRaftLogWorker$TruncateLog", false, ratis)
                 .getDeclaredField("stateMachineFuture");
@@ -117,7 +120,7 @@ public final class RatisCheck {
         return !truncations.affect(1);
     }
 
-    /** For {@link RaftMetadata}. */
+    /** Checks the assumptions of {@link RaftMetadata}. */
     private static boolean hasMetadataFiles(ClassLoader ratis) throws ReflectiveOperationException {
         Class<?> directory = Class.forName(SERVER + "storage.RaftStorageDirectoryImpl", false, ratis);
         return constant(directory, "CURRENT_DIR_NAME").equals(RaftMetadata.FOLDER)
@@ -134,7 +137,7 @@ public final class RatisCheck {
         return String.valueOf(field.get(null));
     }
 
-    /** For {@link LogFiles}. */
+    /** Checks the assumptions of {@link LogFiles}. */
     private static boolean hasLogFiles() throws ReflectiveOperationException {
         ByteBuffer header = SegmentedRaftLogFormat.getHeaderBytebuffer();
         return "log_inprogress_5".matches(constant(LogSegmentStartEnd.class, "OPEN_SEGMENT_PATTERN"))

@@ -13,7 +13,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** The settings with which Ratis keeps Reknit's guarantees. Its defaults do not. */
+/** The Ratis settings that Reknit's guarantees require. The defaults of Ratis do not provide these guarantees. */
 public final class RatisSettings {
     /** The size of the largest log entry, including the overhead of Ratis. */
     public static final int MAX_BYTES = 4 << 20;
@@ -21,7 +21,9 @@ public final class RatisSettings {
     /** The log is purged and erased by whole segments. */
     public static final int SEGMENT_BYTES = 1 << 20;
 
-    /** The first election timeout, since a cluster that has just started has no leader to wait for. */
+    /**
+     * The timeout of the first election. It is short, since a cluster that has just started has no leader to wait for.
+     */
     private static final long FIRST_MILLIS = 1_000;
 
     private static final long NEWCOMER_MILLIS = 10_000;
@@ -50,8 +52,8 @@ public final class RatisSettings {
         // Halves the fsyncs. After a restart, the next leader determines the commit index.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(to, false);
         RaftServerConfigKeys.Log.setCorruptionPolicy(to, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-        // Otherwise a follower that is resent entries while it writes them also acknowledges the later ones, but drops
-        // them.
+        // Otherwise, a follower that receives entries again while it is still writing them acknowledges the subsequent
+        // entries too, but drops them.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(to, false);
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(to, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(to, false);
@@ -60,7 +62,7 @@ public final class RatisSettings {
     }
 
     private static void snapshots(RaftProperties to) {
-        // Snapshots decides when one is due. Ratis writes one when it stops.
+        // The class Snapshots decides when a snapshot is due. Ratis writes a snapshot by itself only when it stops.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(to, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(to, Long.MAX_VALUE);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(to, 2);
@@ -76,11 +78,11 @@ public final class RatisSettings {
         RaftServerConfigKeys.setStagingTimeout(to, millis(3 * leaderMillis + NEWCOMER_MILLIS));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(to, millis(Math.min(leaderMillis, FIRST_MILLIS) / 2));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(to, millis(Math.min(leaderMillis, FIRST_MILLIS)));
-        // A leader that has lost its majority may be the only one that can be elected when that is back.
+        // A leader that has lost its majority may be the only member that can be elected when the majority returns.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(to, millis(leaderMillis));
         // By default, a member that returns waits up to five seconds for its entries.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(to, "10ms,5, 250ms," + (Integer.MAX_VALUE - 5));
-        // Sessions deduplicates calls; this cache only takes memory.
+        // The class Sessions deduplicates calls, so this cache would only use memory.
         RaftServerConfigKeys.RetryCache.setExpiryTime(to, TimeDuration.valueOf(2, TimeUnit.SECONDS));
         // By default, a server that was paused for a minute closes permanently.
         RaftServerConfigKeys.setCloseThreshold(to, TimeDuration.valueOf(1, TimeUnit.DAYS));

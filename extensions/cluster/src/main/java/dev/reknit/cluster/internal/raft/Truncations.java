@@ -6,13 +6,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 
 /**
- * The truncations of the Raft log that have not reached the disk. Ratis 3.3.0 truncates its cache at once, and lowers its
- * flush index only when its log writer has truncated the files. In between, that index counts entries of a former leader
- * as if they were their replacements.
+ * The truncations of the Raft log that have not reached the disk. Ratis 3.3.0 truncates its cache at once, and lowers
+ * its flush index only when its log writer has truncated the files. In between, the flush index counts entries of a
+ * former leader as if they were the entries that replace them.
  *
- * <p>A low flush index does not show that a truncation is done, since the entries that it removes may still be queued
- * before it. Instead, the writer awaits the state machine's future after it has truncated the files, and lowers the
- * index before it reports its next fsync. Thread-safe.
+ * <p>A low flush index does not prove that a truncation is done, since the entries to be removed may still be queued
+ * ahead of the truncation. This class relies on the order of the writer's steps instead: the writer awaits the state
+ * machine's future after it has truncated the files, and lowers the flush index before it reports its next fsync.
+ * Thread-safe.
  */
 final class Truncations {
     private final Queue<Truncation> pending = new ConcurrentLinkedQueue<>();
@@ -35,7 +36,10 @@ final class Truncations {
         pending.forEach(each -> each.discarded = true);
     }
 
-    /** Returns whether the flush index may count a replaced entry in the place of this one. */
+    /**
+     * Returns whether a pending truncation affects an index, so that the flush index may still count the replaced entry
+     * at that index.
+     */
     boolean affect(long index) {
         return !pending.isEmpty() && pending.stream().anyMatch(each -> each.index <= index);
     }

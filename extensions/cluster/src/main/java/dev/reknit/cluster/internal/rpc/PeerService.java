@@ -18,8 +18,8 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 
 /**
- * Receives the messages of other members. It answers {@link Request}s, and rejects Raft messages for an earlier member
- * at this address: Ratis would acknowledge and vote in its name.
+ * Receives the messages of other members. It answers {@link Request}s, and rejects Raft messages that are meant for an
+ * earlier member at this address, because Ratis would otherwise acknowledge entries and vote in that member's name.
  */
 public final class PeerService {
     private final String store;

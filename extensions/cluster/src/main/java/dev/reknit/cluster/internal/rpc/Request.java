@@ -14,7 +14,7 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 public enum Request {
     /** Returns the member's {@code Report}. */
     REPORT,
-    /** Returns its {@code LogEnd}. */
+    /** Returns the member's {@code LogEnd}. */
     END,
     /** Asks the leader to append a {@code Command}, and returns an {@code Answer}. */
     APPEND,
@@ -26,21 +26,21 @@ public enum Request {
     REMOVE,
     /** Asks the leader to transfer its leadership. */
     LEAD,
-    /** The hashes of its objects at an entry. */
+    /** Returns the hashes of the member's objects at an entry. */
     HASHES,
-    /** The state of one object; older releases know no {@link #STATES}. */
+    /** Returns the state of one object. Used with older releases, which do not support {@link #STATES}. */
     OBJECT,
-    /** The states of several objects. */
+    /** Returns the states of several objects. */
     STATES,
-    /** Its time of day. */
+    /** Returns the member's time of day. */
     CLOCK,
-    /** The fingerprint of its {@code FormerStore}. */
+    /** Returns the fingerprint of the member's {@code FormerStore}. */
     FORMER,
-    /** Asks it to finish the last erasure. */
+    /** Asks the member to finish the last erasure. */
     ERASE,
-    /** Asks it to copy the states that it cannot compute, because the sender is about to stop. */
+    /** Asks the member to copy the states that it cannot compute, because the sender is about to stop. */
     COPY,
-    /** Succeeds only if it has the call of an entry, and has not applied it. */
+    /** Succeeds only if the member has the call of an entry, and has not applied that call. */
     UNMADE;
 
     static final String SERVICE = "reknit.Member";

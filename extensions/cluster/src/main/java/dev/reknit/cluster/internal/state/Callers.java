@@ -9,13 +9,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one object that have arrived while it had an instance, and whose outcome is still to be passed on. Guarded
- * by the monitor of the {@link ReplicatedState}.
+ * The calls of one object that have arrived while it had an instance, and whose outcome is still to be passed on.
+ * Guarded by the monitor of the {@link ReplicatedState}.
  */
 final class Callers {
     private final NavigableMap<Long, Caller> byPlace = new TreeMap<>();
 
-    /** {@code threw} is null until the log says whether the call threw. */
+    /** A waiting caller. {@code threw} is null until the log records whether the call threw. */
     private record Caller(
             Command.Call call,
             BiConsumer<Replica, @Nullable Outcome> done,
@@ -25,7 +25,7 @@ final class Callers {
         byPlace.put(place, new Caller(call, done, null));
     }
 
-    /** Returns null unless the call at a place waits. */
+    /** Returns the call at a place, or null if no such call is waiting. */
     Command.@Nullable Call call(long place) {
         Caller caller = byPlace.get(place);
         return caller == null ? null : caller.call;
@@ -39,7 +39,10 @@ final class Callers {
         }
     }
 
-    /** Passes on the results of a decision. An exception is not in the log, so its caller gets the instance's. */
+    /**
+     * Passes the results of a decision to the callers. Exceptions are not stored in the log, so the caller of a failed
+     * call gets the exception that the local instance throws.
+     */
     void decided(Command.Decide decision, ReplicatedState.Listener listener) {
         for (Command.Decide.Result each : decision.results()) {
             Caller caller = byPlace.remove(each.place());
@@ -51,7 +54,7 @@ final class Callers {
         }
     }
 
-    /** Notifies all that the instance will not execute their calls. */
+    /** Notifies all callers that the instance will not execute their calls. */
     void abandon(Replica replica) {
         while (!byPlace.isEmpty()) {
             byPlace.pollFirstEntry().getValue().done.accept(replica, null);

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which calls of one object still wait for an outcome in the log, and the outcomes recorded so far. It follows from the
- * log alone, so all members agree on it. A call that has neither is from before the cluster recorded outcomes. Guarded by
- * the monitor of the {@link ReplicatedState}, except for the volatile field.
+ * Tracks which calls of one object still wait for an outcome in the log, and the outcomes recorded so far. This data is
+ * derived from the log alone, so all members agree on it. A call that neither has an outcome nor waits for one predates
+ * the recording of outcomes. Guarded by the monitor of the {@link ReplicatedState}, except for the volatile field.
  */
 public final class Decisions {
     public static final long NONE = Long.MAX_VALUE;
@@ -22,7 +22,7 @@ public final class Decisions {
     /** How long proposals carry large states after a member has reported a difference. */
     private static final long DIFFERING_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
-    /** By the place of the first call; only those that the saved state does not include yet. */
+    /** The recorded outcomes that the saved state does not include yet, by the place of their first call. */
     private final NavigableMap<Long, RecordedOutcome> recorded = new TreeMap<>();
 
     private long differingUntilMillis;
@@ -61,7 +61,7 @@ public final class Decisions {
         return List.copyOf(recorded.values());
     }
 
-    /** Returns the first place from which on each call has an outcome, or waits for one. */
+    /** Returns the earliest place such that every call from that place onward has an outcome or waits for one. */
     long recordedFrom() {
         return recorded.isEmpty() ? undecidedFrom : recorded.firstKey();
     }

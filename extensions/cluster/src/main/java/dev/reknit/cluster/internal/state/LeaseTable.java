@@ -19,8 +19,8 @@ public final class LeaseTable {
     private volatile Map<String, Held> held = new ConcurrentHashMap<>();
 
     /**
-     * A token is this plus the index of its entry. So it exceeds the tokens of lock stores used earlier, which are
-     * based on the time.
+     * The value that is added to the index of an entry to form a fencing token. It makes the tokens exceed those of
+     * lock stores used earlier, which are based on the time.
      */
     private long base;
 

@@ -20,13 +20,16 @@ import org.jspecify.annotations.Nullable;
  * it, tasks queue up here, and a worker runs them in order. The lock order is the instance's lock, then the monitor of
  * the {@link ReplicatedState}, which guards this class.
  *
- * <p>The worker also runs <i>proposals</i>, which keep the instance's lock while they wait for the log. They run without
- * the monitor, and the lock is released between them so that readers get their turn.
+ * <p>The worker also runs <i>proposals</i>, which keep the instance's lock while they wait for the log. They run
+ * without the monitor, and the lock is released between them so that readers get their turn.
  *
  * <p>A keyed instance is held weakly unless it has unsaved calls, so it is passivated once nothing refers to it.
  */
 public final class LiveReplica {
-    /** Outlasts an ordinary read, which is cheaper than a hand-over to a worker. */
+    /**
+     * How long to wait for the instance's lock. The time is long enough for an ordinary read to finish, because waiting
+     * is cheaper than handing the task to a worker.
+     */
     private static final long LOCK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final CompletableFuture<Boolean> IDLE = CompletableFuture.completedFuture(true);
@@ -53,10 +56,10 @@ public final class LiveReplica {
     /** The state that the constructor left; null until it is needed, or if it cannot be encoded. */
     private volatile byte @Nullable [] initial;
 
-    /** Whether it holds a state of the cluster rather than the initial one. */
+    /** Whether the instance holds a state from the cluster rather than its initial state. */
     private volatile boolean loaded;
 
-    /** The log index at which the application first used it as an existing object. */
+    /** The log index at which the application first used the instance as an existing object. */
     private volatile long usedAt = Long.MAX_VALUE;
 
     private record Execution(long place, long sinceNanos) {}
@@ -192,7 +195,7 @@ public final class LiveReplica {
             try {
                 initial = replica.save();
             } catch (StateCaptureException onlyNeededAfterRemoval) {
-                // reset() reports it.
+                // The initial state is needed only by reset(), which reports the failure.
             }
         }
         loaded = true;
@@ -204,7 +207,7 @@ public final class LiveReplica {
         return loaded || isBusy() || replica.isSpoiled() ? null : initial;
     }
 
-    /** Returns whether it holds a state of the cluster, or may be about to. Needs no lock. */
+    /** Returns whether the instance holds a state from the cluster, or may be about to load one. Needs no lock. */
     public boolean mayBeLoaded() {
         return isBusy() || loaded;
     }
@@ -212,7 +215,8 @@ public final class LiveReplica {
     /**
      * Restores and returns the initial state. The caller holds the instance's lock.
      *
-     * @param successor replaces the initial state of an object that was removed; null to keep that
+     * @param successor replaces the initial state of an object that was removed; null to keep the original initial
+     *     state
      */
     public byte[] reset(Replica replica, byte @Nullable [] successor) {
         drain(replica);
@@ -230,7 +234,10 @@ public final class LiveReplica {
         return state;
     }
 
-    /** Returns false for a call that it only catches up on, possibly with newer code than the caller had. */
+    /**
+     * Returns whether the instance existed at the time of a call. If not, the instance is only catching up on the call,
+     * possibly with newer code than the caller had.
+     */
     boolean existedAt(long millis) {
         return millis >= constructedMillis - Protocol.CLOCK_TOLERANCE_MILLIS;
     }
@@ -241,7 +248,10 @@ public final class LiveReplica {
         }
     }
 
-    /** A member that lags may apply a removal that had returned before the instance was constructed. */
+    /**
+     * Returns whether the application used the instance before a log entry. A lagging member may apply a removal that
+     * had already returned before the instance was constructed.
+     */
     boolean wasUsedBefore(long index) {
         return usedAt < index;
     }

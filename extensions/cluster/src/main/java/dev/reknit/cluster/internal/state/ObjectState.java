@@ -36,10 +36,16 @@ public final class ObjectState {
     /** Larger states are encoded only for snapshots and comparisons. */
     private static final int SMALL_BYTES = 64 << 10;
 
-    /** A proposal carries a state up to this size, so that no member depends on the one that computed it. */
+    /**
+     * The size of the largest state that a proposal includes. Including the state spares the other members from
+     * depending on the member that computed it.
+     */
     private static final int MAX_LOGGED_BYTES = 16 << 10;
 
-    /** The same limit while members compute different outcomes, and would otherwise copy the state after each call. */
+    /**
+     * The size of the largest state that a proposal includes while members compute different outcomes. The members
+     * would otherwise have to copy the state after each call.
+     */
     private static final int MAX_LOGGED_BYTES_WHILE_DIFFERING = 1 << 20;
 
     private static final int MAX_PROPOSED_CALLS = 1_000;
@@ -185,8 +191,8 @@ public final class ObjectState {
     }
 
     /**
-     * Returns whether a snapshot contained calls of this object without a recorded outcome, and the other members were
-     * not yet asked for their result. The application's code may have changed since those calls returned.
+     * Returns whether a snapshot contained calls of this object without a recorded outcome, and the other members have
+     * not yet been asked for the resulting state. The application's code may have changed since those calls returned.
      */
     public boolean isUnconfirmed() {
         return unconfirmed;
@@ -338,7 +344,7 @@ public final class ObjectState {
         return stale;
     }
 
-    /** Notes that the instance has executed its next calls, and passes on their outcomes. */
+    /** Records that the instance has executed its next calls, and passes their outcomes to the callers. */
     private void pass(LiveReplica instance, Replica replica, List<Outcome> outcomes) {
         for (Outcome each : outcomes) {
             TimedCall call = later.get(reached++);
@@ -386,10 +392,11 @@ public final class ObjectState {
     }
 
     /**
-     * Records a call. If there is an instance, executes it now or later.
+     * Records a call. If there is an instance, executes the call now or later.
      *
      * @param needsDecision false while the cluster's protocol records no outcomes
-     * @param done gets the instance's outcome unless the log has the result, or null if the instance has stopped
+     * @param done receives the instance's outcome, unless the log contains the result; receives null if the instance
+     *     has stopped
      */
     void apply(
             Command.Call origin, TimedCall call, boolean needsDecision, BiConsumer<Replica, @Nullable Outcome> done) {
@@ -411,7 +418,7 @@ public final class ObjectState {
 
     // ---- decisions
 
-    /** Makes a call the first undecided one. Its caller's member proposes the outcome. */
+    /** Marks a call as the first undecided call. The member that submitted the call proposes its outcome. */
     private void awaitDecision(long place) {
         undecidedNanos = System.nanoTime();
         decisions.undecidedFrom(place);
@@ -432,8 +439,8 @@ public final class ObjectState {
     }
 
     /**
-     * Proposes the outcome of the undecided calls, if the instance holds all earlier ones. That happens on a worker, so
-     * that the calls see neither the interrupt nor the thread locals of a caller.
+     * Proposes the outcome of the undecided calls, if the instance has executed all earlier calls. The proposal runs on
+     * a worker, so that the calls see neither the interrupt flag nor the thread locals of a caller.
      */
     public void propose() {
         LiveReplica instance = live;
@@ -481,7 +488,7 @@ public final class ObjectState {
         }
     }
 
-    /** Returns whether the log has accepted a proposal, or an equal one of another member. */
+    /** Returns whether the log has accepted this proposal, or an equal proposal from another member. */
     private boolean commit(LiveReplica instance, Replica replica, Trials.Proposal proposal) {
         RecordedOutcome own = proposal.decision().outcome();
         RecordedOutcome recorded = decisions.covering(own.first());
@@ -565,8 +572,8 @@ public final class ObjectState {
     }
 
     /**
-     * Like {@link #save()}, but also if there were no calls. Passes the result to {@code then} if it includes exactly
-     * the calls decided so far.
+     * Like {@link #save()}, but saves even if there were no calls. Passes the result to {@code then} if the result
+     * includes exactly the calls decided so far.
      */
     void save(Consumer<View> then) {
         LiveReplica instance = live;
@@ -697,8 +704,9 @@ public final class ObjectState {
     }
 
     /**
-     * Lets the object continue past a call. If the call has a recorded outcome, only that is dropped, together with all
-     * later ones, and the calls are decided again. Otherwise the call is dropped. Returns false if it has no such call.
+     * Lets the object continue past a call. If the call has a recorded outcome, the call is kept, that outcome and all
+     * later outcomes are dropped, and the affected calls are decided again. Otherwise the call itself is dropped.
+     * Returns false if the object has no such call.
      */
     boolean skip(long index) {
         if (!isSkippable(index)) {
@@ -723,7 +731,10 @@ public final class ObjectState {
         }
     }
 
-    /** Continues from another member's state, whose calls this member has applied. Returns false if it cannot now. */
+    /**
+     * Adopts another member's state, whose calls this member has already applied. Returns false if the state cannot be
+     * adopted now.
+     */
     public boolean adopt(Saved other) {
         if (other.index() < savedIndex
                 || other.index() >= decisions.undecidedFrom()

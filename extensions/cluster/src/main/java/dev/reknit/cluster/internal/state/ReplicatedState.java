@@ -55,16 +55,16 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedState {
     private static final int VERSION = 6;
 
-    /** Written before {@link Protocol#OUTCOMES}. */
+    /** The snapshot format that is written while the protocol is older than {@link Protocol#OUTCOMES}. */
     private static final int WITHOUT_OUTCOMES = 5;
 
-    /** Written before {@link Protocol#REMOVAL}. */
+    /** The snapshot format that is written while the protocol is older than {@link Protocol#REMOVAL}. */
     private static final int WITHOUT_REMOVAL = 4;
 
-    /** Written until the protocol is upgraded, so that older members can be sent a snapshot. */
+    /** The snapshot format used until the protocol is upgraded, so that older members can read the snapshots. */
     private static final int WITHOUT_PROTOCOL = 3;
 
-    /** Written until the log has a batch, so that members without batches can be sent a snapshot. */
+    /** The snapshot format used until the log contains a batch, so that members without batching can read it. */
     private static final int WITHOUT_BATCHES = 2;
 
     private final Listener listener;
@@ -76,7 +76,7 @@ public final class ReplicatedState {
     /** The chunks of initial states that are not complete yet. */
     private final Map<UUID, TreeMap<Integer, byte[]>> offered = new LinkedHashMap<>();
 
-    /** Objects that are still in the former store of a member, with its name. */
+    /** The objects that are still in a member's former store, each with the name of that member. */
     private final Map<Member, String> reserved = new ConcurrentHashMap<>();
 
     /** The application's instances, including those of objects that do not exist. */
@@ -85,7 +85,7 @@ public final class ReplicatedState {
     /** The objects that were called since the last snapshot, or have calls in it. */
     private final Set<ObjectState> changed = new LinkedHashSet<>();
 
-    /** The sorted keys of the names that were paged through. */
+    /** The sorted keys for each object name whose keys have been listed page by page. */
     private final Map<String, NavigableSet<String>> keys = new HashMap<>();
 
     /** The fingerprints of the objects imported from former stores. They outlive removal, and reveal no key. */
@@ -107,7 +107,7 @@ public final class ReplicatedState {
     /** The time of the last call, which never goes back. */
     private volatile long millis;
 
-    /** How many calls have followed another one within an entry. */
+    /** The number of batched calls that were not the first call of their entry. */
     private volatile long batched;
 
     /** How many proposals this process has applied. */
@@ -118,15 +118,15 @@ public final class ReplicatedState {
     private @Nullable Sample sample;
     private volatile boolean uncompared;
 
-    /** The objects at an entry. One whose lock is held is added when it is free. */
+    /** The objects as of a log entry. An object whose lock is held is added when the lock is released. */
     public record Sample(long index, int protocol, Queue<ObjectState.View> objects) {}
 
-    /** The outcome of a call that a removal has overtaken. */
+    /** The outcome of a call whose object was removed before the call was applied. */
     public static final class ObjectRemoved extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
-    /** Is notified with the monitor held. */
+    /** Receives notifications from the state machine, which holds its monitor during the calls. */
     public interface Listener {
         /**
          * Reports that a call was executed here, or has failed permanently.
@@ -136,7 +136,7 @@ public final class ReplicatedState {
          */
         boolean made(Call call, Outcome outcome, @Nullable Replica replica);
 
-        /** The log has the result of a call. */
+        /** Called when the log has recorded the result of a call. */
         default void decided(Call call, byte[] result) {}
 
         /** Returns whether a caller in this process waits for a call. */
@@ -152,17 +152,17 @@ public final class ReplicatedState {
          */
         default void overruled(Member object) {}
 
-        /** An object has stopped on this member. */
+        /** Called when an object has stopped on this member. */
         default void stopped(ObjectState.Stuck stuck) {}
 
-        /** The state of an object cannot be saved, so that its calls are kept. */
+        /** Called when the state of an object cannot be saved, so that its calls are kept. */
         default void unsaved(Member object, RuntimeException why) {}
 
-        /** A call was skipped. */
+        /** Called when a call was skipped. */
         default void skipped(Member object, long index) {}
     }
 
-    /** {@code givenUp} has the places of the calls that {@code skipEntries} skips. */
+    /** Creates an empty state. {@code givenUp} holds the places of the calls that {@code skipEntries} skips. */
     public ReplicatedState(Listener listener, Set<Long> givenUp) {
         this.listener = listener;
         this.givenUp = givenUp;
@@ -296,7 +296,7 @@ public final class ReplicatedState {
         parts.values().forEach(whole::put);
         Saved saved = found.withCalls()
                 ? Wire.read(whole.array(), from -> Wire.readSaved(from, true))
-                : new Saved(whole.array(), hasRemovals ? place : 0, List.of()); // Later than any removed namesake.
+                : new Saved(whole.array(), hasRemovals ? place : 0, List.of()); // After any removed predecessor.
         boolean original = !hasRemovals || reserved.containsKey(found.object());
         objects.put(found.object(), begin(new ObjectState(found.object(), saved, original, listener)));
         reserved.remove(found.object());
@@ -377,7 +377,7 @@ public final class ReplicatedState {
         return index + batched;
     }
 
-    /** Like {@link #place}, but does not advance with the proposals of outcomes. Only differences have a meaning. */
+    /** Like {@link #place}, but does not count proposals. Only the difference between two values is meaningful. */
     public long countCalls(long index) {
         return place(index) - proposals;
     }
@@ -392,7 +392,7 @@ public final class ReplicatedState {
         return protocol;
     }
 
-    /** The founder is a majority by itself until it has admitted the others. Nothing is acknowledged before that. */
+    /** Returns whether the founder has admitted the other members. Nothing is acknowledged until it has. */
     public boolean isFormed(ClusterSettings settings) {
         return hasCalls() || admitted.size() >= settings.members().size();
     }
@@ -438,7 +438,7 @@ public final class ReplicatedState {
         return uncompared;
     }
 
-    /** Returns the latest sample once; null if there is no new one. */
+    /** Removes and returns the latest sample; null if there is no new sample. */
     public synchronized @Nullable Sample takeSample() {
         Sample taken = sample;
         sample = null;
@@ -648,7 +648,7 @@ public final class ReplicatedState {
         beforeSnapshot = task;
     }
 
-    /** Returns whether a class asks for a snapshot, or the last one has calls and a new one would have none. */
+    /** Returns whether a class requests a snapshot, or a new snapshot would eliminate the calls in the last one. */
     public synchronized boolean isSnapshotDue() {
         return changed.stream().anyMatch(ObjectState::isDue)
                 || (snapshotHasCalls && changed.stream().noneMatch(each -> each.hasCalls() || each.isUnconfirmed()));
@@ -790,7 +790,7 @@ public final class ReplicatedState {
         before.forEach(ObjectState::retire);
     }
 
-    /** Resets it to the state before the first entry. */
+    /** Resets this state machine to the state before the first entry. */
     public void clear() throws IOException {
         byte[] empty = Wire.bytes(new ReplicatedState(listener, givenUp)::write);
         read(new DataInputStream(new ByteArrayInputStream(empty)));

@@ -14,7 +14,9 @@ import java.util.UUID;
  * gaps only where a call never arrived. Not thread-safe.
  */
 final class Sessions {
-    /** The process with the oldest call is forgotten when there are more than this. */
+    /**
+     * The maximum number of processes that are tracked. Beyond it, the process that has been idle longest is forgotten.
+     */
     private static final int MAX_PROCESSES = 10_000;
 
     /** By process, the first and the last number of each range; the most recent caller comes last. */

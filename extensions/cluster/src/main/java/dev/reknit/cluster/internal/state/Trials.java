@@ -15,9 +15,15 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Executes calls tentatively: to propose their outcome, or to check it against the recorded one. For the lock's holder. */
+/**
+ * Executes calls tentatively, either to propose their outcome or to check it against the recorded outcome. The caller
+ * must hold the instance's lock.
+ */
 public final class Trials {
-    /** A proposal ends with the call whose result exceeds this in all. A longer result is left out. */
+    /**
+     * The size limit for the results in a proposal. A proposal ends with the call at which their total size exceeds the
+     * limit. A single result that exceeds the limit is omitted.
+     */
     private static final int MAX_RESULT_BYTES = 1 << 20;
 
     private Trials() {}
@@ -114,9 +120,9 @@ public final class Trials {
     }
 
     /**
-     * Executes the calls of a recorded outcome, and rolls them back unless they have that effect.
+     * Executes the calls of a recorded outcome, and rolls them back unless their effect matches that outcome.
      *
-     * @param outcomes gets this instance's outcome of each call
+     * @param outcomes receives this instance's outcome of each call
      */
     static boolean reproduce(Replica replica, List<TimedCall> calls, RecordedOutcome recorded, List<Outcome> outcomes) {
         return replica.tentatively(trial -> {
