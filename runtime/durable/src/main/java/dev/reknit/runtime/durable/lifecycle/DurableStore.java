@@ -1,8 +1,8 @@
 package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.CheckpointDeadlockException;
-import dev.reknit.LockTimeoutException;
 import dev.reknit.Durability;
+import dev.reknit.LockTimeoutException;
 import dev.reknit.Recover;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
@@ -69,7 +69,7 @@ public final class DurableStore {
     private final UnclaimedNames unclaimed;
 
     private final CheckpointWriter writer;
-    /** Keeps the objects reachable whose removals are pending, so that their identities stay claimed. */
+    /** Keeps objects with a pending removal reachable, so that their identities stay claimed. */
     private final Map<DurableObject, Object> awaitingTombstones = new ConcurrentHashMap<>();
 
     private final AtomicInteger users = new AtomicInteger();
@@ -174,14 +174,14 @@ public final class DurableStore {
     /**
      * Gives a new object its identity, its stored state and an open journal.
      *
-     * @param claim claims the identity, and returns as this method does
-     * @return the identity of a live object that prevents this; otherwise null
+     * @param claim claims the identity; its result has the same meaning as the result of this method
+     * @return the identity of a conflicting live object; null if the object was admitted
      */
     public @Nullable Identity admit(
             DurableObject durable, NewObject object, Function<DurableObject, @Nullable Identity> claim) {
         DurableClass type = object.type();
         InstanceLock lock = durable.context().lock();
-        lock.lock(); // First, so that a thread which finds the claim can wait for the recovery.
+        lock.lock(); // Lock first, so that a thread which finds the claim can wait for the recovery.
         try {
             Identity other = claim.apply(durable);
             if (other != null) {
@@ -307,9 +307,8 @@ public final class DurableStore {
                 try {
                     deletion.begin(identities);
                 } finally {
-                    claims.free(
-                            identities); // The claims are freed only now, even if the calling thread has stopped
-                                         // waiting.
+                    claims.free(identities); // The claims are freed only now, even if the calling thread has stopped
+                    // waiting.
                 }
                 deletion.end();
             });
@@ -336,14 +335,17 @@ public final class DurableStore {
     }
 
     /**
-     * Appends the tombstones of the objects whose removals transactions have committed. The record of the commit is the
-     * decision, so a crash before the tombstone leaves this to the next opening.
+     * Appends the tombstones of the objects whose removals were committed by transactions. The commit record decides
+     * the removal, so after a crash before the tombstone, the next opening of the store appends it.
      */
     private void completeRemovals() {
         pendingRemovals().forEach(this::completeRemovalOf);
     }
 
-    /** After a failure, the next request for the object or for the keys tries again. */
+    /**
+     * Completes the pending removals if possible. After a failure, the next request for the object or for the keys
+     * tries again.
+     */
     void tryCompleteRemovals() {
         try {
             completeRemovals();
@@ -427,7 +429,7 @@ public final class DurableStore {
         store.prune(before);
     }
 
-    /** Returns whether an object with an identity, or one that continues from it, is in memory. */
+    /** Returns whether the object with an identity, or its successor under a new name, is in memory. */
     public boolean isLive(Identity identity) {
         Identity successor = resolver.successor(identity);
         return claims.alive(identity) != null || (successor != null && claims.alive(successor) != null);
