@@ -6,9 +6,9 @@ package dev.reknit.weaver.rewrite;
  * call. The equivalent Java code is:
  *
  * <pre>{@code
- * GATE.approach(this);                      // may say that it would wait for ever
+ * GATE.approach(this);                      // throws if waiting would deadlock
  * R result = reknit$locked$take(seat);      // synchronized; opens the scope and calls the body
- * GATE.awaitSafe();                         // if it is journaled: others need not wait for the disk
+ * GATE.awaitSafe();                         // if journaled: waits for the fsync, without the monitor
  * return result;
  * }</pre>
  */

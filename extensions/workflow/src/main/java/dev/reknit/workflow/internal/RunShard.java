@@ -230,7 +230,7 @@ final class RunShard implements StoreChoice {
         letters.remove(id);
     }
 
-    /** Holds back the runs that are unfinished now. */
+    /** Marks all unfinished runs as restored, so that they are not resumed until {@link #releaseRestored} is called. */
     @Journaled
     void holdUnfinished() {
         for (StoredRun each : runs.values()) {

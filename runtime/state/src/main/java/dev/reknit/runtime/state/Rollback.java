@@ -75,8 +75,10 @@ final class Rollback {
         if (left < count) {
             List<Saved<?, ?>> contents = new ArrayList<>();
             touched.subList(left, count).forEach(each -> contents.addAll(each.before));
-            GraphSnapshot snapshot =
-                    new GraphSnapshot(contents, List.of(), 1); // Changed objects are counted via their entries.
+            GraphSnapshot snapshot = new GraphSnapshot(
+                    contents, List.of(),
+                    1); // An object count of 1 adds nothing to restored: changed objects are counted by their log
+                        // entries.
             ofTouches.add(snapshot);
             restore(snapshot);
         }

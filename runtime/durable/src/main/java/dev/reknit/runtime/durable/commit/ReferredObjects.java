@@ -19,8 +19,8 @@ public final class ReferredObjects {
     private final ObjectContext from;
 
     /**
-     * Maps the journals to their objects, to keep the objects reachable. Null if there are none, which every call
-     * checks.
+     * Maps the journal of each unsaved object to that object, keeping it reachable. Null when empty, so that checking
+     * needs no lock.
      */
     private volatile @Nullable Map<CallJournal, Object> unsaved;
 

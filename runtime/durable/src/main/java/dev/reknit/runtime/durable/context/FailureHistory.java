@@ -41,7 +41,10 @@ public final class FailureHistory implements RecordReader {
         }
     }
 
-    /** Merges the history in a checkpoint, since the journal may be pruned up to it. */
+    /**
+     * Adds the history of earlier runs from a checkpoint's header, since the journal before that checkpoint may have
+     * been pruned.
+     */
     public void take(CheckpointHeader header, long position) {
         note(position, !header.clean());
         take(header.failures(), header.runMillis());
