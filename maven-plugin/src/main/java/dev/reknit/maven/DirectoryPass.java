@@ -30,7 +30,7 @@ import java.util.TreeSet;
  */
 record DirectoryPass(
         Directories directories, ProjectInputs inputs, Path report, String version, boolean recompileModule) {
-    /** Older than any source. */
+    /** A modification time that is older than that of any source file. */
     private static final FileTime OUTDATED = FileTime.from(Instant.parse("1980-01-02T00:00:00Z"));
 
     /** The results of a pass, and its line for the log. */

@@ -30,7 +30,8 @@ record WeaveState(String fingerprint, Map<String, Original> originals, List<Stri
     /**
      * An unwoven class file.
      *
-     * @param woven the digest of its woven form; while that is being replaced, of the old and the new form
+     * @param woven the digest of its woven form; while the woven file is being replaced, the digests of both the old
+     *     and the new form
      */
     record Original(byte[] content, List<String> woven) {}
 

@@ -38,7 +38,7 @@ final class AttemptStage extends CompletableFuture<@Nullable Object> implements 
         this.caller = caller;
         this.call = call;
         this.bindings = new AttemptContext(call);
-        // Only a dispatcher restores thread-locals, so a caller without one gets the default.
+        // Only a dispatcher restores thread-locals, so a caller without a dispatcher gets the default dispatcher.
         this.context = Dispatchers.getDefault().plus(inherited).plus(job).plus(bindings);
     }
 

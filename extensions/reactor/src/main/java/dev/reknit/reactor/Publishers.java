@@ -26,7 +26,7 @@ public final class Publishers {
      * Guards a {@code Flux} until its first element. Unlike a woven method, a guard also releases its permits and locks
      * at the first element.
      */
-    @SuppressWarnings("unchecked") // as above
+    @SuppressWarnings("unchecked") // elements pass through unchanged
     public static <T> Flux<T> guard(Guard guard, Flux<T> source) {
         return (Flux<T>) new FluxResult().defer(call(guard, (Flux<Object>) source));
     }

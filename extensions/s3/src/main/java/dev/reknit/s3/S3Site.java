@@ -131,7 +131,7 @@ final class S3Site implements Site {
             }
             return values;
         } catch (IOException e) {
-            // A relative name is not shown: it may be the secret itself instead of its file.
+            // The message omits a relative path, because the value may be the secret itself instead of a file name.
             throw new IllegalArgumentException("credentials=" + (file.isAbsolute() ? file : "…") + " cannot be read: "
                     + e.getClass().getSimpleName() + "; name a file that this user can read");
         }

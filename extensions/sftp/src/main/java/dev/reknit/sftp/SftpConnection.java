@@ -57,7 +57,7 @@ record SftpConnection(SshClient client, SftpClient sftp) {
         address.parameters().keySet().forEach(name -> {
             Path file = Objects.requireNonNull(address.file(name));
             if (!Files.isReadable(file)) {
-                // A relative name is not shown: it may be the secret itself instead of its file.
+                // The message omits a relative path, because the value may be the secret itself instead of a file name.
                 throw new IllegalArgumentException(name + "=" + (file.isAbsolute() ? file : "…")
                         + " cannot be read; name a file that this user can read");
             }
@@ -79,7 +79,7 @@ record SftpConnection(SshClient client, SftpClient sftp) {
         client.setHostConfigEntryResolver(HostConfigEntryResolver.EMPTY);
         CoreModuleProperties.NIO_WORKERS.set(client, 1);
         CoreModuleProperties.TCP_NODELAY.set(client, true);
-        CoreModuleProperties.IDLE_TIMEOUT.set(client, TIMEOUT); // Also the response timeout.
+        CoreModuleProperties.IDLE_TIMEOUT.set(client, TIMEOUT); // The idle timeout also serves as the response timeout.
         try {
             preferKnownKeys(client, knownHosts, uri.getHost(), port);
             identify(client, address);

@@ -24,14 +24,20 @@ import org.springframework.util.ReflectionUtils;
  * proxy's configuration stays as it is.
  */
 final class AdviceChain extends ReflectiveMethodInvocation {
-    /** A protected field, which Java lets a subclass read only from its own instances. */
+    /**
+     * The field that holds an invocation's advice. It is read by reflection, because Java lets a subclass read a
+     * protected field only from its own instances.
+     */
     private static final Field ADVICE = Objects.requireNonNull(
             ReflectionUtils.findField(ReflectiveMethodInvocation.class, "interceptorsAndDynamicMethodMatchers"));
 
     private static final String VALIDATION =
             "org.springframework.validation.beanvalidation.MethodValidationInterceptor";
 
-    /** Spring Security's advice with a higher order than that of JSR-250 examines results. */
+    /**
+     * The order of Spring Security's JSR-250 advice. Security advice with a higher order examines results instead of
+     * arguments.
+     */
     private static final int LAST_CHECK_OF_ARGUMENTS = 400;
 
     static {
@@ -100,7 +106,7 @@ final class AdviceChain extends ReflectiveMethodInvocation {
             } else if (each instanceof CacheInterceptor && unknown <= 1) {
                 perCall.add(
                         each); // Caching is moved outside the transaction only, because a cache hit must not skip an
-                               // aspect.
+                // aspect.
             } else {
                 perAttempt.add(each);
                 unknown++;

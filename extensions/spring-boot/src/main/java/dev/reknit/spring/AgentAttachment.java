@@ -13,7 +13,7 @@ final class AgentAttachment implements SpringApplicationRunListener {
      */
     AgentAttachment(SpringApplication application, String[] arguments) {
         if (!NativeDetector.inNativeImage()) {
-            // The main class of a test is its runner.
+            // Use a source class of the application, because in a test the main class is the test runner.
             MissingWeaving.attachAgent(application.getAllSources().stream()
                     .filter(Class.class::isInstance)
                     .<Class<?>>map(Class.class::cast)

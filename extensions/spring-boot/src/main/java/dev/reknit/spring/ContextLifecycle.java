@@ -88,7 +88,7 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
         return postProcessAfterInitialization(bean, name);
     }
 
-    /** Also sees the products of factory beans. */
+    /** Passes singleton beans to the host. This callback also receives the products of factory beans. */
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (beans.containsBeanDefinition(name)
@@ -129,10 +129,10 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
                 test.close();
             }
         }
-        ClassLoader loader = beans
-                .getBeanClassLoader(); // The context would return the class loader of the closing thread. DevTools
-                                       // loads the application with a SmartClassLoader, and replaces that loader on
-                                       // each restart.
+        ClassLoader loader =
+                beans.getBeanClassLoader(); // The context would return the class loader of the closing thread. DevTools
+        // loads the application with a SmartClassLoader, and replaces that loader on
+        // each restart.
         if (OPEN.isEmpty()
                 && ownsStores
                 && loader instanceof SmartClassLoader

@@ -45,7 +45,7 @@ final class ProxiedMethod {
         };
     }
 
-    /** Mockito is present only in tests. */
+    /** Returns whether a target is a Mockito spy. Uses reflection, because Mockito is present only in tests. */
     private static boolean isSpy(Object target) throws ReflectiveOperationException {
         ClassLoader loader = target.getClass().getClassLoader();
         if (!ClassUtils.isPresent("org.mockito.Mockito", loader)) {

@@ -66,7 +66,7 @@ public final class ReknitApplication
         takeOver(read());
     }
 
-    /** Beans may have added properties by now. */
+    /** Reads and checks the settings again, because beans may have added properties by now. */
     @Override
     public void afterSingletonsInstantiated() {
         List<Setting> checked = read();

@@ -25,7 +25,10 @@ final class ServedWorkflows implements SmartInitializingSingleton, SmartLifecycl
         this.beans = beans;
     }
 
-    /** Also creates lazy beans, since their runs must resume without a call. */
+    /**
+     * Registers the singleton beans that have workflows. Also creates the lazy ones, because their runs must resume
+     * without a call.
+     */
     @Override
     public synchronized void afterSingletonsInstantiated() {
         for (String name : beans.getBeanNamesForType(Object.class, false, false)) {

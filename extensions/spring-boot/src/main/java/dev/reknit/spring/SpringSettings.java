@@ -117,7 +117,7 @@ final class SpringSettings {
         if (stronger == null) {
             bind(name, inList, key, shown);
         } else if (!variable) {
-            // A file has the exact spelling of the names.
+            // Keep the key from the source with lower precedence, because a file has the exact spelling of the names.
             settings.put(canonical, new Setting(key, stronger.value(), stronger.origin()));
         }
     }

@@ -144,7 +144,9 @@ final class TransactionalCalls implements ContainerTransactions {
         return !all.isEmpty();
     }
 
-    /** An annotation on the class does not apply to its private methods. */
+    /**
+     * Returns whether a method can be transactional. An annotation on the class does not apply to its private methods.
+     */
     private static boolean mayBeTransactional(Method method) {
         return ReflectionUtils.USER_DECLARED_METHODS.matches(method)
                 && !Modifier.isStatic(method.getModifiers())
@@ -189,7 +191,10 @@ final class TransactionalCalls implements ContainerTransactions {
         return !guarded.asynchronous() && guarded.deferred() == null;
     }
 
-    /** {@link StepTransactions} begins the transactions of steps. */
+    /**
+     * Returns whether this class may begin a transaction for a method. Steps are excluded, because
+     * {@link StepTransactions} begins their transactions.
+     */
     private static boolean canBegin(Method method, Declared declared) {
         GuardedMethod guarded = GuardedInvocation.find(method.getDeclaringClass(), method);
         return guarded.hasBody()
@@ -254,7 +259,10 @@ final class TransactionalCalls implements ContainerTransactions {
         return failure -> TransactionalAttempt.rollsBack(found.attribute, found.repeated, failure);
     }
 
-    /** Spring names a transaction after the method that has begun it. */
+    /**
+     * Returns whether a method has begun the current transaction. Spring names a transaction after the method that
+     * began it.
+     */
     private static boolean hasBegun(Object self, Method method) {
         String name = TransactionSynchronizationManager.getCurrentTransactionName();
         return ClassUtils.getQualifiedMethodName(method, self.getClass()).equals(name);

@@ -143,7 +143,7 @@ final class WeavingCheck implements SmartInitializingSingleton {
         }
     }
 
-    /** Also considers inherited annotations and meta-annotations. */
+    /** Returns whether a method needs weaving, also considering inherited annotations and meta-annotations. */
     private static boolean needsWeaving(Method method) {
         Declared declared = Declared.of(method);
         return (declared.isGuarded() && !declared.isWoven())

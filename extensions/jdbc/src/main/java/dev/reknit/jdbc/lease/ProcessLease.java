@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * its own, and any other has to be confirmed by a conditional write. Only reads rely on clocks. Thread-safe.
  */
 public final class ProcessLease implements AutoCloseable {
-    /** The term of a lease that may have expired. */
+    /** The value that {@code term()} returns when the lease may have expired. */
     public static final long EXPIRED = 0;
 
     private static final String PREFIX = "process ";

@@ -42,9 +42,10 @@ final class Acquisition {
     record Acquired(long id, long version, long term) {}
 
     /**
-     * Creates an acquisition, which is for everybody if the request is {@linkplain Request#movable movable}.
+     * Creates an acquisition. If the request is {@linkplain Request#movable movable}, the new owner is
+     * {@code ObjectRows.EVERYBODY} instead of this process.
      *
-     * @param isOwnedHere whether a row that names this process is still in use, rather than left by a failure
+     * @param isOwnedHere whether a row that names this process is still in use, rather than left behind by a failure
      */
     Acquisition(ObjectRows rows, ProcessLease lease, ObjectName name, Request request, BooleanSupplier isOwnedHere) {
         this.owner = request.movable() ? ObjectRows.EVERYBODY : lease.name();

@@ -6,7 +6,9 @@ import dev.reknit.runtime.atomic.OuterTransaction;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the application's transaction for an atomic call, if that reaches the tables of a shared store. */
+/**
+ * Finds the application's transaction for an atomic call, if that transaction can access the tables of a shared store.
+ */
 @FunctionalInterface
 public interface ApplicationTransactions {
     /** Returns the unit's transaction, after beginning it if necessary; null if the store needs its own. */
@@ -20,7 +22,9 @@ public interface ApplicationTransactions {
         /** Runs statements of the store. Their text has to be {@linkplain #qualify qualified}. */
         <T> T run(Sql.Work<T> work) throws SQLException;
 
-        /** Adds the store's schema to its tables, because the transaction may use another. */
+        /**
+         * Prefixes the store's tables in a statement with their schema, because the transaction may use another schema.
+         */
         String qualify(String sql);
 
         /** Counts the transaction as a writer. */

@@ -29,7 +29,7 @@ interface FolderRows {
     /** Reads a part of a file, with all writes that were {@linkplain #submit submitted}. */
     byte[] read(long file, long position, int length) throws IOException;
 
-    /** Takes writes that have to commit together, after all earlier ones. */
+    /** Accepts writes that have to commit together, after all writes submitted earlier. */
     void submit(List<Write> writes) throws IOException;
 
     void checkNotFailed() throws IOException;
@@ -47,9 +47,9 @@ interface FolderRows {
     default void failOnOutage() {}
 
     /**
-     * The folder is closed.
+     * Called when the folder is closed.
      *
-     * @param isEmpty whether it has no file, so that no row has to remain
+     * @param isEmpty whether the folder has no files, so that none of its rows has to remain
      */
     default void release(boolean isEmpty) throws IOException {}
 

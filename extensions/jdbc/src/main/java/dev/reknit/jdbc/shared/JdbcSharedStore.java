@@ -125,7 +125,7 @@ public final class JdbcSharedStore implements VersionedStore {
         return this;
     }
 
-    // ---- objects that calls lock
+    // ---- objects whose rows are locked per call
 
     @Override
     public Version read(Subject object, @Nullable Image known, @Nullable Transaction running) {

@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  * @param self the name of this process's {@link dev.reknit.jdbc.lease.ProcessLease}
  */
 public record ObjectRows(Database database, String self) {
-    /** The owner of the objects that calls lock. Its lease never expires, so earlier versions cannot take them. */
+    /**
+     * The owner value of the objects whose rows are locked per call. The lease of this owner never expires, so earlier
+     * versions of Reknit cannot take these objects.
+     */
     static final String EVERYBODY = "row locks";
 
     private static final String NO_WAITER = "asked = '', waiter = ''";
@@ -121,7 +124,10 @@ public record ObjectRows(Database database, String self) {
                 version);
     }
 
-    /** Deletes all rows of an object in a transaction; false if this process does not have it at that version. */
+    /**
+     * Deletes all rows of an object in a transaction. Returns false if this process does not own the object at the
+     * given version.
+     */
     boolean delete(Connection connection, long id, long version) throws SQLException {
         if (Sql.update(connection, "delete from reknit_object" + unchanged(), id, self, version) == 0) {
             return false;

@@ -102,7 +102,7 @@ record OutboxRows(Database database, String self) {
         to.add("delete from reknit_outbox where id = ?", id);
     }
 
-    /** Schedules the next attempt. A delay frees the outbox for any process. */
+    /** Schedules the next delivery attempt. If the attempt is delayed, any process may claim the outbox. */
     void attempted(Updates to, long id, String outbox, int failures, long delayMillis) throws SQLException {
         to.add(
                 "update reknit_outbox set token = ?, failures = ?, due = "

@@ -68,7 +68,7 @@ record SharedMigration(Database database, String store) {
         });
     }
 
-    /** Inserts a lease that never expires; false if another process has just done so. */
+    /** Inserts a lease that never expires. Returns false if another process has just inserted it. */
     private boolean insertFenced(Connection connection, String name, String holder) throws SQLException {
         boolean isPostgres = database.dialect() == Dialect.POSTGRESQL;
         String sql = "insert into reknit_lease (name, token, holder, process, expires) values (?, 1, ?, '', ?)";

@@ -61,7 +61,10 @@ public final class SqlAdvice {
         return PASSING.contains(state) || PASSING_CLASSES.contains(state.substring(0, Math.min(2, state.length())));
     }
 
-    /** Whether a key exists, because of a concurrent insert or of an attempt that committed after all. */
+    /**
+     * Returns whether an insert failed on a duplicate key, caused by a concurrent insert or by an earlier attempt that
+     * did commit.
+     */
     public static boolean isDuplicateKey(SQLException failure) {
         return state(failure).equals("23505") || failure.getErrorCode() == DUPLICATE_KEY_IN_MYSQL;
     }
@@ -85,7 +88,7 @@ public final class SqlAdvice {
         return state(failure).equals(dialect == Dialect.POSTGRESQL ? "40P01" : "40001") && !isLockTimeout(failure);
     }
 
-    /** Whether the statement was at fault, and not the connection or the server that it leads to. */
+    /** Returns whether only the statement failed, so that the connection and its server are still usable. */
     public static boolean leavesConnectionUsable(SQLException failure) {
         return isDuplicateKey(failure)
                 || state(failure).startsWith("40")
@@ -116,7 +119,7 @@ public final class SqlAdvice {
         return state(failure).matches("40...|08...|25S03") || ROLLBACKS_IN_MYSQL.contains(failure.getErrorCode());
     }
 
-    /** Whether a table is not there. */
+    /** Returns whether a failure reports a missing table. */
     public static boolean isTableMissing(SQLException failure) {
         return state(failure).equals("42P01") || state(failure).startsWith("42S0");
     }

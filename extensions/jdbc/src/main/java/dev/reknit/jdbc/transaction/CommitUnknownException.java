@@ -15,7 +15,7 @@ final class CommitUnknownException extends StoreException {
         super(message, new OutcomeUnknownException("Atomic", "The commit got no answer", failure));
     }
 
-    /** Returns whether a failure, or one that it wraps, leaves open if the server executed the request. */
+    /** Returns whether a failure, or one of its causes, leaves it unknown whether the server executed the request. */
     static boolean isUnanswered(Throwable failure) {
         if (failure instanceof IOException || failure instanceof SQLTimeoutException) {
             return true;

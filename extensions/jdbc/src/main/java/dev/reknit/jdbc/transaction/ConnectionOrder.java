@@ -58,7 +58,10 @@ final class ConnectionOrder implements PoolOrder.Pool {
         @Nullable
         Connection reserved;
 
-        /** The failure of the reservation, which spares the call a second timeout while it holds locks. */
+        /**
+         * The failure of the reservation, kept so that the call does not wait for a second timeout while it holds
+         * locks.
+         */
         @Nullable
         SQLException failure;
 

@@ -369,9 +369,9 @@ public abstract class DecidingTransaction implements OuterTransaction {
     }
 
     /**
-     * Finds out on another connection how a commit without a clear answer has ended.
+     * Uses another connection to determine the outcome of a commit that got no clear answer.
      *
-     * @return false if it has committed, or the outcome is unknown
+     * @return false if the transaction has committed, or the outcome is unknown
      */
     final boolean hasFailed(AtomicUnit of, Exception failure) {
         String remedy = "It has changed only rows: check whether they exist before you repeat it";

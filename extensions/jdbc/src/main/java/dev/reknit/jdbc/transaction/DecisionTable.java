@@ -242,7 +242,10 @@ public final class DecisionTable {
         finished.add(decision);
     }
 
-    /** Hands each obsolete row to one transaction: two that delete the same row would block each other, or fail. */
+    /**
+     * Removes and returns obsolete rows for one transaction to delete. Two transactions that deleted the same row would
+     * block each other, or fail.
+     */
     synchronized List<Decision> takeObsolete() {
         if (finished.size() < 2 * BATCH) {
             return List.of();

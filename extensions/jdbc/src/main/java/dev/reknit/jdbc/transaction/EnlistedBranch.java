@@ -15,7 +15,7 @@ final class EnlistedBranch extends DecidingTransaction {
 
     EnlistedBranch(TransactionSource source, ManagedTransaction transaction) {
         super(source);
-        this.statements = 1; // Only the manager may roll it back as a whole.
+        this.statements = 1; // Only the manager may roll back this branch as a whole.
         this.transaction = transaction;
     }
 

@@ -74,7 +74,9 @@ public final class JoinedConnection implements InvocationHandler {
         this.opener = opener;
     }
 
-    /** Takes no connection from the pool if the current unit has one already. */
+    /**
+     * Opens a connection for the application. Takes no connection from the pool if the current unit already has one.
+     */
     static Connection open(TransactionSource source, Opener opener) throws SQLException {
         JoinedConnection opened = new JoinedConnection(source, opener);
         boolean autoCommit = DecidingTransaction.find(AtomicUnit.current(), source) instanceof JoinedTransaction
@@ -110,7 +112,7 @@ public final class JoinedConnection implements InvocationHandler {
                 isDeclaredReadOnly = Boolean.TRUE.equals(first);
                 if (AtomicUnit.current() != null && (free() == null || isDeclaredReadOnly)) {
                     return null; // Ignore the hint: it concerns only a part of the unit's transaction, and must not
-                                 // apply to the rest.
+                    // apply to the rest.
                 }
                 break;
             case "commit", "rollback":
@@ -291,7 +293,10 @@ public final class JoinedConnection implements InvocationHandler {
         return joined;
     }
 
-    /** Returns false for a transaction in a second database that somebody outside of the atomic method will end. */
+    /**
+     * Returns whether this connection's transaction can end together with a unit. It cannot if it is in a second
+     * database and code outside of the atomic method will end it.
+     */
     private boolean canEndWith(AtomicUnit unit) {
         if (unit.outer() == null || mode == Mode.AUTO_COMMIT) {
             return unit.isCalling();

@@ -31,7 +31,10 @@ public final class JoinedTransaction extends DecidingTransaction {
     /** The connection on which the application has begun a transaction, if any. */
     private @Nullable JoinedConnection user;
 
-    /** The user's transaction, if it is inside the atomic method and declared read-only. */
+    /**
+     * The scope of the application's transaction, if that transaction is inside the atomic method and declared
+     * read-only.
+     */
     private QueryScopes.@Nullable Scope readOnly;
 
     /** The counts at the application's last commit, or at the start of its transaction. */
@@ -97,7 +100,7 @@ public final class JoinedTransaction extends DecidingTransaction {
         return over || unit == null;
     }
 
-    /** Returns whether it belongs to an atomic method of another thread. */
+    /** Returns whether this transaction belongs to an atomic method of another thread. */
     boolean isOfAnotherThread() {
         return pending == null && thread != Thread.currentThread();
     }
@@ -142,8 +145,9 @@ public final class JoinedTransaction extends DecidingTransaction {
     // ---- calls of the application
 
     /**
-     * The isolation level cannot change after a shared store's locks, so this releases them, and the commit compares
-     * the versions instead. Later calls of the method lock their objects in the store's own transaction.
+     * Releases the row locks of a shared store, because the isolation level cannot change once they are taken. The
+     * commit compares the versions instead. Later calls of the method lock their objects in the store's own
+     * transaction.
      */
     void beforeIsolationChange() throws SQLException {
         if (hasOnlyLocks) {
@@ -298,7 +302,10 @@ public final class JoinedTransaction extends DecidingTransaction {
         giveBack();
     }
 
-    /** Trusts a refusal only if it is the answer of a session that is still alive. */
+    /**
+     * Returns whether the database has definitely refused a commit. A refusal is trusted only if it comes from a
+     * session that is still alive.
+     */
     private boolean isRefused(AtomicUnit of, SQLException failure) {
         try {
             complete(false);

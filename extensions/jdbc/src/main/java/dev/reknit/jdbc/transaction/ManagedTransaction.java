@@ -44,7 +44,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
 
     public ManagedTransaction(TransactionSource source, TransactionManager manager, Transaction transaction) {
         super(source);
-        this.statements = 1; // Only the manager may roll it back as a whole.
+        this.statements = 1; // Only the manager may roll back this transaction as a whole.
         this.manager = manager;
         this.transaction = transaction;
     }

@@ -20,7 +20,7 @@ final class QueryScopes {
     private final DecidingTransaction transaction;
     private final List<Scope> open = new ArrayList<>(2);
 
-    /** One part. Parts nest. */
+    /** One part of the transaction. Parts can be nested. */
     static final class Scope {
         private @Nullable String savepoint;
         private boolean ownsSavepoint;
@@ -103,7 +103,7 @@ final class QueryScopes {
         } catch (SQLException failure) {
             transaction.failed(
                     failure); // The failure may belong to a streamed result, which the driver has read before this
-                              // statement.
+            // statement.
             throw failure;
         }
     }

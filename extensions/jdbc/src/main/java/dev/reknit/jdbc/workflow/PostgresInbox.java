@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rows of {@code reknit_message}, a table that is created when it is first needed. Thread-safe.
  *
- * <p>A sender only inserts, so its transaction locks no run. Every process looks for fresh messages, and wakes their
- * runs. A message stays fresh while its run is RUNNING, because that execution may have read the table before the
- * commit. Any later execution sees it.
+ * <p>A sender only inserts, so its transaction locks no run. Every process looks for messages that are marked as fresh,
+ * and wakes their runs. A message keeps this mark while its run is RUNNING, because the current execution may have read
+ * the table before the message was committed. Any later execution sees the message.
  */
 final class PostgresInbox implements RunStore.Inbox {
     private static final int WAKE_BATCH = 500;

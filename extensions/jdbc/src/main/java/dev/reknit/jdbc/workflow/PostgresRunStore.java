@@ -237,8 +237,8 @@ public final class PostgresRunStore implements RunStore {
 
     private List<StoredRun> claimWhere(String condition, Object first, Object second) {
         String owner = owner();
-        // A join, because PostgreSQL plans "= any" as a full scan while the table is small, and caches that plan.
-        // All suspects share one lane, so at most one is chosen.
+        // Uses a join, because PostgreSQL plans "= any" as a full scan while the table is small, and caches that plan.
+        // All suspect runs have the same value in the column "lane", so "distinct on" chooses at most one of them.
         String sql = "with chosen (run) as materialized (select distinct on (lane) id from"
                 + " (select id, due, case when " + UNSUSPECTED
                 + " then id end as lane from reknit_run r where store = ? and " + ACTIVE + " and " + isDue()

@@ -185,8 +185,8 @@ final class Engine {
     }
 
     /**
-     * Returns how often a run that waits on its thread reads its state, so that many of them put little load on the
-     * store.
+     * Returns the interval, in milliseconds, at which a run that waits on its thread rereads its state. The interval
+     * grows with the number of such runs, to limit the load on the store.
      */
     long refreshMillis() {
         return Math.max(
@@ -223,7 +223,7 @@ final class Engine {
                     halt.getCause() == null && !unreleased.containsKey(run) ? run : store.find(run.name(), run.key());
             boolean active = current != null && current.isActive();
             if (active) { // The run may have ended in a write whose answer was lost, and that end must not be
-                          // overwritten.
+                // overwritten.
                 StoredRecord last = halt.unwritten;
                 boolean isMissing = last != null && store.history(run).size() == last.index();
                 store.release(run, halt.state, halt.due, halt.reason, isMissing ? last : null);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * repeats its calls, then appends new records, and finally releases the run.
  */
 final class Execution {
-    /** A thousand years, which can be added to any time. */
+    /** A thousand years: effectively forever, but small enough to be added to any time without overflow. */
     static final long FOREVER_MILLIS = TimeUnit.DAYS.toMillis(365_000);
 
     private static final long STORE_RETRY_MILLIS = 1000;
@@ -378,7 +378,7 @@ final class Execution {
         return history.isAtStoredEnd() && run.epoch() > 1;
     }
 
-    /** Returns whether an operator has asked for this execution. */
+    /** Returns whether this execution results from an operator's request to retry the run. */
     boolean isRetried() {
         return run.reason().equals(Operations.RETRY);
     }
@@ -457,7 +457,10 @@ final class Execution {
         return halt(RunState.CANCELLED, 0, "", null);
     }
 
-    /** Halts for an error, a shutdown or an interrupt of the caller, none of which is an outcome. */
+    /**
+     * Halts the execution on an error, a shutdown or an interrupt of the caller, because none of these may be recorded
+     * as an outcome.
+     */
     void checkOutcome(@Nullable Throwable failure) {
         checkHalt();
         if (failure instanceof Error) {
@@ -601,7 +604,7 @@ final class Execution {
         return (cause == null ? reason : reason + " (" + cause.getClass().getName() + ")").replace('\0', ' ');
     }
 
-    /** Frees the thread until a time. */
+    /** Halts the execution and frees its thread; the run resumes at the due time. */
     Halt park(long due, String reason) {
         return halt(undoing ? RunState.UNDOING : RunState.WAITING, due, reason, null);
     }

@@ -50,7 +50,7 @@ public final class FolderRunStore implements RunStore {
     final Staging staging = new Staging(this::insert, inbox::insert);
     final List<RunShard> shards = new ArrayList<>();
 
-    /** Unowned runs by workflow, and the ended ones. */
+    /** The queues of unowned runs by workflow, and one further queue for the runs that have ended. */
     private final Map<String, NavigableSet<StoredRun>> queues = new ConcurrentHashMap<>();
 
     private volatile boolean paused;
@@ -309,7 +309,7 @@ public final class FolderRunStore implements RunStore {
                 .toList();
     }
 
-    /** Claims in one commit. */
+    /** Claims the given runs in a single commit. */
     private List<StoredRun> takeAll(List<StoredRun> candidates) {
         return change(
                 shard(candidates.get(0).key()),
@@ -481,10 +481,8 @@ public final class FolderRunStore implements RunStore {
                     each.releaseRestored();
                 }
             }
-            forEach(
-                    this
-                            ::enqueue); // Queue the runs again, because a claim drops the queue entry of a run that is
-                                        // held back.
+            forEach(this::enqueue); // Queue the runs again, because a claim drops the queue entry of a run that is
+            // held back.
         }
         paused = value;
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Operations implements WorkflowsMXBean {
-    /** The reason with which a run skips its pending retry delay. */
+    /** The reason that is stored with a run to make it skip its pending retry delay. */
     static final String RETRY = "retry";
 
     /** The reason of an abandoned run. */

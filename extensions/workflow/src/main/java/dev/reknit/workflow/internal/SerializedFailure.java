@@ -71,7 +71,7 @@ final class SerializedFailure {
         return fields;
     }
 
-    /** Stands for a value in Reknit's encoding. */
+    /** Replaces a value in the serialized stream by its bytes in Reknit's encoding. */
     private record Encoded(byte[] bytes) implements Serializable {}
 
     /**

@@ -167,7 +167,7 @@ final class Served {
         return delivery;
     }
 
-    /** Senders may choose the parts, so the hash must resist collisions. */
+    /** Hashes strings with a collision-resistant function, because senders may choose the strings. */
     private static UUID hash(String... parts) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");

@@ -28,7 +28,7 @@ public record StoredRun(
         int claims,
         boolean cancelled,
         String reason) {
-    /** The number of claims without progress from which a run is suspect. */
+    /** A run is suspect once it has been claimed this many times without progress. */
     public static final int SUSPECT_CLAIMS = 3;
 
     /** The reason of a run that waits for its next attempt. */

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * because it may hold a lock that the active runs need. Thread-safe.
  */
 final class Workers {
-    /** Any further waiting run keeps its slot, which bounds the number of threads. */
+    /**
+     * The maximum number of waiting runs that give up their slots. Any further waiting run keeps its slot, which bounds
+     * the number of threads.
+     */
     private static final int MAX_WAITING = 1000;
 
     /** The pool in which this thread has a slot. */

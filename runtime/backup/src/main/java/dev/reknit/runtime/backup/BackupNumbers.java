@@ -44,7 +44,10 @@ final class BackupNumbers {
         }
     }
 
-    /** Deletes the manifests of backups durably. Markers go first, so that a crash does not look like a loss. */
+    /**
+     * Deletes the manifests of backups durably. Their markers are deleted first, so that a crash in between does not
+     * look like the loss of a manifest.
+     */
     static void delete(Folder folder, SortedSet<Long> numbers) throws IOException {
         long last = last(folder);
         if (numbers.contains(last)) {

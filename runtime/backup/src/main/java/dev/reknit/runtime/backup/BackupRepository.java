@@ -148,7 +148,10 @@ public final class BackupRepository implements AutoCloseable {
         return catalog().finished().map(Manifest::backup).toList();
     }
 
-    /** Returns the reason, by number, for each backup whose manifest is damaged, lost, or under a key not given. */
+    /**
+     * Returns the reason, by number, for each backup whose manifest is damaged, lost, or encrypted with a key that was
+     * not supplied.
+     */
     public SortedMap<Long, String> unreadable() {
         return catalog().unreadable();
     }

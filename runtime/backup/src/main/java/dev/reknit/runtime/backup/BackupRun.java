@@ -138,7 +138,10 @@ final class BackupRun {
         return sample;
     }
 
-    /** Returns the backups that files are compared with: an interrupted one of the same kind, and the one before. */
+    /**
+     * Returns the backups that files are compared with: an interrupted backup of the same kind, if any, and the
+     * finished backup that this one builds on.
+     */
     private List<Manifest> bases() {
         Stream<Manifest> interrupted = same.stream()
                 .limit(1)

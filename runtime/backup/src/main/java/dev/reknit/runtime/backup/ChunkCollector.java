@@ -37,7 +37,7 @@ final class ChunkCollector {
      * full disk.
      *
      * @param needed the chunks of all remaining backups, including unfinished ones
-     * @param unused the unused fraction, from 0 to 1, at which a pack is rewritten
+     * @param unused the unused fraction of a pack, from 0 to 1, at which the pack is rewritten
      * @return the number of bytes freed
      */
     long run(Set<ChunkId> needed, double unused) throws IOException {

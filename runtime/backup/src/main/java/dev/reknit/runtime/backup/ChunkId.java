@@ -39,7 +39,7 @@ record ChunkId(long a, long b, long c, long d) {
         return other instanceof ChunkId id && a == id.a && b == id.b && c == id.c && d == id.d;
     }
 
-    /** The bytes of a SHA-256 are already uniformly distributed. */
+    /** Returns a part of the SHA-256 unchanged, because its bytes are already uniformly distributed. */
     @Override
     public int hashCode() {
         return (int) a;

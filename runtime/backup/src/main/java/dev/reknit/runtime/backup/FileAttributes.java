@@ -21,7 +21,7 @@ final class FileAttributes {
     private static final boolean UNIX =
             FileSystems.getDefault().supportedFileAttributeViews().contains("unix");
 
-    /** Omits the names of owner and group, since each would need a lookup. */
+    /** The attributes to read. The names of the owner and group are omitted, because each would need a lookup. */
     private static final String WANTED = "unix:mode,ino,dev,nlink,uid,gid,ctime,size,lastModifiedTime";
 
     private static final int PERMISSIONS = 07777;

@@ -111,7 +111,8 @@ final class FileSavepoint {
     }
 
     /**
-     * Returns whether a path belongs to a store or a backup repository. These have their own history, and may be open.
+     * Returns whether a path belongs to a store or a backup repository. Stores and repositories keep their own history,
+     * and may be open.
      */
     private static boolean isOurs(Path file) {
         return file.toString().endsWith(SUFFIX)

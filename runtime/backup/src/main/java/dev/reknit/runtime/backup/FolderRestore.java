@@ -436,8 +436,8 @@ final class FolderRestore {
     }
 
     /**
-     * Returns whether the file can be rewritten in place. The application may still have the file open, and would lose
-     * its later writes if the file were replaced.
+     * Returns whether a file can be rewritten in place. Rewriting is preferred because the application may still have
+     * the file open, and would lose its later writes if the file were replaced.
      */
     private boolean isSameFile(Path place, Entry entry) throws IOException {
         FileAttributes.Found found =

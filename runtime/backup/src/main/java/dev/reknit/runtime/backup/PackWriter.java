@@ -33,7 +33,10 @@ final class PackWriter implements AutoCloseable {
     private static final int INDEX = 2;
     private static final ChunkId NONE = new ChunkId(0, 0, 0, 0);
 
-    /** Shared by all backups of the process: the threads only compute, and a backup may be as short as one call. */
+    /**
+     * The threads that hash and compress chunks. All backups of the process share them, because they do no I/O, and a
+     * backup may be as short as one call.
+     */
     private static final Executor THREADS =
             IoThread.pool("reknit-backup", Runtime.getRuntime().availableProcessors());
 

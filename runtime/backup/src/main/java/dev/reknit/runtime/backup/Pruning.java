@@ -42,7 +42,8 @@ final class Pruning {
         Set<Backup> kept = retention.kept(Stream.concat(same.stream().map(Manifest::backup), upcoming.stream())
                 .toList());
         if (same.stream().anyMatch(each -> each.origin().otherBytes() < 0)) {
-            // A schedule backs up the store alone, which does not replace a backup of the files beside it.
+            // Apply the rules separately to the backups that include other files, because a scheduled backup contains
+            // only the store and so cannot replace them.
             kept.addAll(retention.kept(same.stream()
                     .filter(each -> each.origin().otherBytes() > 0)
                     .map(Manifest::backup)

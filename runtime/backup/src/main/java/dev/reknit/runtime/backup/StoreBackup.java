@@ -134,8 +134,8 @@ final class StoreBackup {
     }
 
     /**
-     * Stores one file. Its entry has the end of its records as the modification time, and the next position as the
-     * inode.
+     * Stores one file. Its entry reuses two fields: the modification time holds the end of the file's records, and the
+     * inode number holds the next log position or, for a snapshot, an identifying checksum.
      */
     private void take(StoreFiles.Part part, DataFile file) throws IOException {
         boolean isSnapshot = part.next() == 0;
@@ -166,7 +166,7 @@ final class StoreBackup {
                     return read == 0 ? -1 : read;
                 },
                 part.end(),
-                PackedRecord::of); // Not Zstandard, so that every application can read the backup.
+                PackedRecord::of); // Avoid Zstandard, so that every application can read the backup.
         if (stored.bytes() < part.end()) {
             throw new IOException(part.name() + " became shorter while it was read");
         }

@@ -240,7 +240,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Lets another transaction decide, because the present one has only read.
+     * Lets another transaction decide, because the current deciding transaction has only read.
      *
      * @hidden Internal; not part of the API.
      */

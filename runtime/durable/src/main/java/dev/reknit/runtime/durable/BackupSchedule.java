@@ -316,8 +316,8 @@ public final class BackupSchedule {
     }
 
     /**
-     * Limits the rate only while calls are being written, and for at most half a period: backups must not fall behind
-     * the journal.
+     * Returns a throttle that limits the backup's rate only while calls are being written, and for at most half a
+     * period, because backups must not fall behind the journal.
      */
     private Throttle throttle(Store store) {
         AtomicLong seen = new AtomicLong(store.durable());

@@ -77,7 +77,7 @@ public final class Checkpoints {
 
     /**
      * As {@link #get(Class, Object)}, but creates nothing. For this method, as for {@link #keys(Class)}, an object
-     * exists from its first change on. A transaction also finds the new objects that it has locked.
+     * exists once it has been changed for the first time. A transaction also finds the new objects that it has locked.
      */
     public static <T> Optional<T> find(Class<T> type, Object key) {
         return Optional.ofNullable(type.cast(keyed(type).get(Objects.requireNonNull(key, "key"), null, false)));

@@ -19,7 +19,7 @@ public record Identity(String name, @Nullable String key) {
     /** The record flag which indicates that a key follows the name. */
     static final int HAS_KEY = 1;
 
-    /** By name, then by key; the order of packs. */
+    /** Orders identities by name, then by key, as they are ordered in packs. */
     public static final Comparator<Identity> ORDER =
             (one, other) -> LogIndex.compare(one.name, one.key, other.name, other.key);
 

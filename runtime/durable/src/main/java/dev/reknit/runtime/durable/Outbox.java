@@ -141,7 +141,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
         };
     }
 
-    /** Outboxes in store format 3 have only their messages. */
+    /** Reads a queue of a saved outbox. In store format 3, an outbox has only the queue of its messages. */
     @SuppressWarnings("unchecked") // Written by reknit$saveFinal.
     private static <E> Queue<E> takeQueue(StateReader from) {
         return Objects.requireNonNullElseGet((Queue<E>) from.takeReference(), TrackedArrayDeque::new);

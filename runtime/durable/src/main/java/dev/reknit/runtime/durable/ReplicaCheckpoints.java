@@ -55,7 +55,8 @@ public final class ReplicaCheckpoints implements AutoCloseable {
         image.records().forEach(hash::record);
         StateHash whole = hash.build();
         Map<String, Integer> classes = new HashMap<>(whole.classes());
-        classes.put("", Long.hashCode(hash.finalValues(image.root()))); // No class has that name.
+        classes.put(
+                "", Long.hashCode(hash.finalValues(image.root()))); // The empty key cannot collide with a class name.
         return new StateHash(whole.value(), Map.copyOf(classes));
     }
 

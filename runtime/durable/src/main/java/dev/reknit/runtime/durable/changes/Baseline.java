@@ -49,13 +49,18 @@ public final class Baseline {
         return state == State.CONSTRUCTED;
     }
 
-    /** Called by any thread. */
+    /**
+     * Returns whether the saved state has changes that a call on another object may still roll back. Called by any
+     * thread.
+     */
     boolean isProvisional() {
         return provisional;
     }
 
     void setProvisional(boolean now) {
-        if (provisional != now) { // Every commit gets here, and a volatile write is expensive.
+        if (provisional
+                != now) { // Write only on a change, because every commit runs this code and a volatile write is
+                          // expensive.
             provisional = now;
         }
     }
@@ -90,7 +95,10 @@ public final class Baseline {
         loggedSinceFile = false;
     }
 
-    /** Called without the lock, by the thread that writes checkpoints. */
+    /**
+     * Records the position of a durable checkpoint file. Called without the lock, by the thread that writes
+     * checkpoints.
+     */
     void fileWritten(long file) {
         writtenFile = file;
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * for all parts. Guarded by the object's lock.
  */
 public final class ChangedParts implements ChangedObjects {
-    /** Beyond this size, the set takes more memory than it is worth, and stands for all parts. */
+    /** The maximum size of the set. A larger set would take too much memory, so all parts count as changed instead. */
     private static final int MAX_SIZE = 1 << 18;
 
     private static final Set<@Nullable Object> ALL_KEYS = Set.of();
@@ -32,7 +32,9 @@ public final class ChangedParts implements ChangedObjects {
 
     private int size;
 
-    /** All changes, as long as they fit; {@link #objects} is {@link #NONE} until then. */
+    /**
+     * All changes, as long as they fit into this small structure. {@link #objects} is {@link #NONE} during that time.
+     */
     private @Nullable FewChanges few;
 
     /**
@@ -207,7 +209,7 @@ public final class ChangedParts implements ChangedObjects {
         });
     }
 
-    /** Adds whole parts. A long list is kept, and must not change afterwards. */
+    /** Adds whole parts. A long list is retained instead of copied, so the caller must not change it afterwards. */
     public void add(List<Object> others) {
         if (others.size() <= SHORT) {
             for (int i = 0; i < others.size(); i++) {

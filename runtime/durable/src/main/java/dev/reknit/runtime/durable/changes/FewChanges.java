@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The first few changes of a {@link ChangedParts}, in arrays that are reused. Most commits have no more. */
+/**
+ * The first few changes of a {@link ChangedParts}, in arrays that are reused. Most commits have no more changes than
+ * fit here.
+ */
 final class FewChanges {
     /** Stands for all keys. */
     static final Object WHOLE = new Object();

@@ -23,7 +23,10 @@ final class OutsideWrites {
     /** The number of entries in the queue. */
     private final AtomicInteger keys = new AtomicInteger();
 
-    /** False only if the queue is empty. Every call reads this, which is cheaper than asking the queue. */
+    /**
+     * False only if the queue is empty. Every call on the durable object reads this flag, which is cheaper than
+     * checking the queue.
+     */
     private volatile boolean any;
 
     /** Changed parts that the state may have given to another durable object. Guarded by this. */

@@ -61,15 +61,15 @@ public final class PendingChanges {
     private final OutsideWrites outsideWrites = new OutsideWrites();
     private final ReplicaDrift drift = new ReplicaDrift();
 
-    /** Callbacks are kept, so that a commit allocates none. */
+    /** These callbacks are stored in fields, so that a commit does not allocate them. */
     final Consumer<Object> found = this::found;
 
     final Consumer<Object> foundOutside = this::foundOutside;
     private final BiConsumer<Object, @Nullable Object> reportedKey = this::addKey;
 
     /**
-     * Stands for all parts until the first save, because references to individual parts would keep an abandoned object
-     * reachable.
+     * The changes that are not saved anywhere yet. Until the first save, this set stands for all parts, because
+     * references to individual parts would keep an abandoned object reachable.
      */
     private ChangedParts changed = ChangedParts.everything();
 
@@ -169,7 +169,7 @@ public final class PendingChanges {
 
     /** Notes a change that the next checkpoint file must include. */
     public void markFileStale() {
-        // Every call gets here, and a volatile write costs as much as a lock.
+        // Write only on a change, because every call runs this code and a volatile write costs as much as a lock.
         if (lastFile != LastFile.STALE) {
             lastFile = LastFile.STALE;
         }
@@ -289,7 +289,7 @@ public final class PendingChanges {
             underWay =
                     ChangedParts
                             .nothing(); // Replaced instead of cleared, because the task that writes the file may hold
-                                        // the same set.
+            // the same set.
         }
         if (unlogged != Unlogged.NONE) {
             unlogged = Unlogged.NONE;

@@ -187,7 +187,10 @@ final class ReflectedWrites {
 
     // ---- in the background
 
-    /** The timer holds the state weakly, so that an abandoned object can be collected within seconds. */
+    /**
+     * Schedules a background audit. The timer holds the state weakly, so that an abandoned object can be collected
+     * within seconds.
+     */
     private synchronized void schedule() {
         ObjectContext object = binding.object();
         if (timer == null && object.isReady()) {
@@ -216,7 +219,10 @@ final class ReflectedWrites {
         delayNanos = Math.min(MAX_DELAY_NANOS, 2 * delayNanos);
     }
 
-    /** Each step is a task of its own, so that checkpoints can run in between. Called by any thread. */
+    /**
+     * Submits the next step of a background audit. Each step is a separate task, so that checkpoints can run in
+     * between. Called by any thread.
+     */
     private void submit(@Nullable Audit begun) {
         var unused = binding.object().store().writer().submit(() -> {
             if (!BetweenCalls.run(binding.object().lock(), () -> watchList.suspend(() -> step(begun)))) {

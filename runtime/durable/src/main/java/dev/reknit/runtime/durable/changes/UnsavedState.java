@@ -60,7 +60,7 @@ public final class UnsavedState implements ObjectTable.Listener {
      */
     private boolean hasEncodedRecord;
 
-    /** The last part number before the record whose outcome is still open. */
+    /** The highest part number that was assigned before the record whose outcome is not yet known. */
     private long numberedBefore = Long.MAX_VALUE;
 
     /** Whether the last search for shared parts found some of them unreachable. */
@@ -470,7 +470,10 @@ public final class UnsavedState implements ObjectTable.Listener {
         return pending.isFileStale();
     }
 
-    /** A part that is known to have changed is written only if there is a checkpoint at all. */
+    /**
+     * Returns whether a part is certain to be written. A part that is known to have changed is written only if a
+     * checkpoint is made at all.
+     */
     private boolean willBeWritten(Object part, boolean logsFirst) {
         return pending.isFileStale()
                 && pending.changed().isKnown()
@@ -555,7 +558,10 @@ public final class UnsavedState implements ObjectTable.Listener {
         table.forgetEdits(encoded);
     }
 
-    /** Does one step of verifying the last file, or of dropping the references to its parts; false after the last. */
+    /**
+     * Does one step of verifying the last file, or of dropping the references to its parts. Returns false after the
+     * last step.
+     */
     public boolean finishFileStep() {
         if (!verifications.hasFile()) {
             return table.letGo(RELEASED_REFERENCES);
