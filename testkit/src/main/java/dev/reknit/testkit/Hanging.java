@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** The threads that hang on purpose. */
+/** Tracks the threads that are blocked by an injected hang, so that they can be released when the test ends. */
 final class Hanging {
     static final int LONGEST_DAYS = 1000;
 
@@ -14,7 +14,7 @@ final class Hanging {
 
     private boolean ended;
 
-    /** Hangs, unless the test has ended. */
+    /** Blocks the current thread, unless the test has ended. */
     void hang(Clock clock, Object where) throws InterruptedException {
         begin();
         try {

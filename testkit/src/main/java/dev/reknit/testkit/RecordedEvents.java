@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * assertThat(events.only(Event.GaveUp.class).attempts()).isEqualTo(3);
  * }</pre>
  *
- * <p>Safe for use by several threads; the lists it gives are copies.
+ * <p>Safe for use by several threads; the returned lists are copies.
  */
 public final class RecordedEvents implements Listener {
     private final List<Event> events = new ArrayList<>();

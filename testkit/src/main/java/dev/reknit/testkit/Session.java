@@ -122,7 +122,7 @@ final class Session {
         return type == RandomGenerator.class ? random : environment;
     }
 
-    /** Fails if the test left something behind. */
+    /** Fails the test if it has leaked anything, such as a scheduled task. */
     void checkNothingLeft() {
         List<String> left = new ArrayList<>();
         if (!time.pending().isEmpty()) {

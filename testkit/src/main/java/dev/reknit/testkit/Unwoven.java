@@ -76,7 +76,10 @@ final class Unwoven extends Throwable {
                         .noneMatch(each -> each.getName().startsWith(BY_ASPECTJ.get(0)));
     }
 
-    /** The names of classes in the constant pool (The Java Virtual Machine Specification, section 4.4). */
+    /**
+     * Returns the names of the classes in the constant pool of a test class (The Java Virtual Machine Specification,
+     * section 4.4).
+     */
     private static List<String> named(Class<?> test) {
         String file = test.getName().substring(test.getName().lastIndexOf('.') + 1) + ".class";
         try (InputStream in = test.getResourceAsStream(file)) {

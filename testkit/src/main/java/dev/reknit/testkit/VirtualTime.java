@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
  * assertThat(time.now()).isEqualTo(Duration.ofMillis(200));      // and took no time at all
  * }</pre>
  *
- * <p>Time moves by {@link #advance}, {@link #advanceToNext} and {@link #await}, and where it is
- * {@linkplain #autoAdvancing() auto-advancing} also by a thread that sleeps. The thread that moves it runs the tasks
- * that fall due on the way, each at its own time; ties run in scheduling order. A task that is due at once still waits
- * for the next move, if only by {@link Duration#ZERO}: {@link #schedule} runs nothing itself.
+ * <p>Time is advanced by {@link #advance}, {@link #advanceToNext} and {@link #await}, and in
+ * {@linkplain #autoAdvancing() auto-advancing} mode also by any thread that sleeps. The advancing thread runs each task
+ * that falls due, at the task's scheduled time; tasks due at the same time run in scheduling order. {@link #schedule}
+ * never runs a task itself: even a task that is due immediately waits for the next advance, which may be by
+ * {@link Duration#ZERO}.
  *
  * <p>Thread-safe. If several threads advance time at once, the order of tasks is not deterministic; use
  * {@linkplain #manual() manual} time for such tests.
@@ -173,13 +174,13 @@ public final class VirtualTime implements Clock, Scheduler {
     }
 
     /**
-     * Moves time forward, from task to task, until a stage is complete. While nothing is pending it
-     * waits for another thread to complete the stage or to schedule something.
+     * Advances time from task to task until a stage is complete. While no task is pending, waits for another thread to
+     * complete the stage or to schedule a task.
      *
      * @return the result of the stage
      * @throws ExecutionException if the stage failed; the cause is its failure
-     * @throws InterruptedException if the thread is interrupted while it waits for other threads;
-     *     its interrupt flag is then cleared
+     * @throws InterruptedException if the thread is interrupted while it waits for other threads; its interrupt flag is
+     *     then cleared
      * @throws java.util.concurrent.CancellationException if the stage was cancelled
      */
     public <T extends @Nullable Object> T await(CompletionStage<T> stage)

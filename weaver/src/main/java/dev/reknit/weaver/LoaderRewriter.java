@@ -43,7 +43,7 @@ public final class LoaderRewriter {
 
     private final Home home;
 
-    /** Creates a rewriter for one home. */
+    /** Creates a rewriter that makes class loaders delegate Reknit's classes to the given loader. */
     public LoaderRewriter(Home home) {
         this.home = home;
     }

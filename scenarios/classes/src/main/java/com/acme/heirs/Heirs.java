@@ -58,7 +58,7 @@ public final class Heirs {
         }
     }
 
-    /** A subclass such as a container generates, which delegates its calls. */
+    /** A subclass that delegates its calls, like the proxies that containers generate. */
     @SuppressWarnings("TypeName") // containers name their generated subclasses this way
     public static class Near$$Proxy extends Near {
         public Near$$Proxy(IntSupplier script) {

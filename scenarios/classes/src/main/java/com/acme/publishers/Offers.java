@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Calls of a server, with each policy for each kind of publisher. */
+/** Methods that call a server, one for each combination of policy and publisher type. */
 class Offers {
     @Retry(maxRetries = 2, delay = 100, jitter = 0)
     Mono<String> retryMono(Supplier<Mono<String>> server) {

@@ -4,7 +4,7 @@ import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Policies in other places than on the method that is called. */
+/** Classes whose policies are not declared directly on the called method. */
 final class Places {
     private Places() {}
 

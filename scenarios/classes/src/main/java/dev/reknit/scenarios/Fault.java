@@ -1,6 +1,6 @@
 package dev.reknit.scenarios;
 
-/** The failure that a {@link Script} asks for. */
+/** The exception that a {@link Script} throws for a failing attempt. */
 public final class Fault extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -21,7 +21,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Values of many kinds, in collections within collections. */
+/** A durable diary that holds values of many types in nested collections. */
 @Checkpointed(every = 6)
 public class Diary {
     /** An appointment at a time of day. */

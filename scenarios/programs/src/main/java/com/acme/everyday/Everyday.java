@@ -44,7 +44,10 @@ public final class Everyday implements Program {
         return new OrderUses<>("OrderBook", market, each -> new OrderBook(each, prices));
     }
 
-    /** Banks depend on the catalogue, and one order book is used within calls on the other. */
+    /**
+     * Returns the objects that an object depends on. Banks depend on the catalogue, and one order book is used within
+     * calls on the other order book.
+     */
     @Override
     public List<Integer> needs(int object) {
         return object == 4 || object == 5 ? List.of(0) : object == 2 ? List.of(1) : List.of();

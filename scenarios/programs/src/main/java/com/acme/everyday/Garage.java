@@ -67,13 +67,13 @@ public class Garage {
         work.run();
     }
 
-    /** Not journaled. */
+    /** Adds a new car and drives the given car, without journaling. */
     void tow(Car car, int miles) {
         cars.add(new Car());
         go(car, miles);
     }
 
-    /** Not journaled either. */
+    /** Drives a car that is looked up in the transient index, without journaling. */
     void lend(int number, int miles) {
         if (index.size() != cars.size()) {
             index = List.copyOf(cars);

@@ -7,7 +7,7 @@ import dev.reknit.Key;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Books, after the class was renamed. */
+/** A collection of books: the class {@code Shelf} after it was renamed. */
 @Checkpointed
 @FormerNames("com.acme.everyday.Shelf")
 public class Rack {

@@ -6,7 +6,7 @@ import dev.reknit.Key;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Books, before the class was renamed. */
+/** A collection of books: the class {@code Rack} before it got that name. */
 @Checkpointed
 public class Shelf {
     @Key

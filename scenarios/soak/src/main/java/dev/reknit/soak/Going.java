@@ -11,17 +11,17 @@ final class Going {
     private final Semaphore stages = new Semaphore(MAX_STAGES);
     private final ReentrantReadWriteLock calls = new ReentrantReadWriteLock(true);
 
-    /** Called before a stage is requested. */
+    /** Takes a permit for an asynchronous call, waiting if too many stages are incomplete. */
     void begin() {
         stages.acquireUninterruptibly();
     }
 
-    /** A stage has completed. */
+    /** Returns the permit of an asynchronous call whose stage has completed. */
     void end() {
         stages.release();
     }
 
-    /** Makes some calls, and first waits while a thread is in {@link #without}. */
+    /** Runs a batch of calls. Waits first if another thread is in {@link #without}. */
     void with(Runnable some) {
         calls.readLock().lock();
         try {

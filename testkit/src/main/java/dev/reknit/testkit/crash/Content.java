@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The contents of one file: the durable bytes, and the changes since. Guarded by its disk. */
+/**
+ * The contents of one file: the durable bytes, and the changes that are not yet durable. Guarded by the monitor of its
+ * disk.
+ */
 final class Content {
     private byte[] safe = {};
     private byte[] seen = {};

@@ -46,10 +46,10 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
     }
 
     /**
-     * Chooses the mode, and reports a choice that the class did not ask for.
+     * Chooses the journal mode, and reports the choice if the class did not request it.
      *
      * @param durable the class with its {@code @Checkpointed}
-     * @param journaled its own journaled methods, including those that rules select
+     * @param journaled the journaled methods that the class declares, including those that rules select
      */
     public static JournalChoice of(Subject durable, List<MethodModel> journaled, Problems problems) {
         JournalChoice choice = choose(durable, journaled);

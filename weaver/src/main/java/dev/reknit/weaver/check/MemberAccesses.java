@@ -22,8 +22,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the field accesses and calls of a method in order, with their receivers. It follows only the height of the
- * operand stack, so it knows a receiver that comes straight from a field or a variable.
+ * Lists the field accesses and calls of a method in order, with their receivers. The analysis tracks only the height of
+ * the operand stack, so it identifies a receiver only if the receiver is loaded directly from a field or a local
+ * variable.
  */
 final class MemberAccesses extends MethodVisitor {
     private final List<Access> accesses = new ArrayList<>();

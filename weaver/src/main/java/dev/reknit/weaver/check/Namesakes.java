@@ -23,7 +23,10 @@ public final class Namesakes {
         return type.getSort() == Type.OBJECT ? ForeignFailures.policy(type.getClassName()) : null;
     }
 
-    /** Warns if a list has the look-alike, but not the exception that one of the method's policies really throws. */
+    /**
+     * Warns if an attribute lists a foreign look-alike of an exception, but not the exception that one of the method's
+     * policies actually throws.
+     */
     static void warn(Subject at, Problems problems, String list) {
         List<Type> listed = at.annotation().types(list);
         for (Type each : listed) {

@@ -10,9 +10,9 @@ import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Finds steps that a workflow hands to other threads, where they would be plain calls. Tasks are not followed through
- * variables: in a body that uses other threads, every task is assumed to be handed over, unless the next call is known
- * to run it on the same thread.
+ * Finds steps that a workflow passes to other threads, where they would run as ordinary, unrecorded calls. Tasks are
+ * not tracked through variables: if a workflow body uses other threads, every task is assumed to run on another thread,
+ * unless the next call is known to run the task on the same thread.
  */
 record ParallelSteps(Subject subject, WorkflowCalls calls) {
     private static final String STREAMS = "java/util/stream/";

@@ -17,7 +17,7 @@ public final class Problems {
         this(true);
     }
 
-    /** Creates a collection; see {@link #wantsHints}. */
+    /** Creates a collector that may decline hints; see {@link #wantsHints}. */
     public Problems(boolean hints) {
         this.hints = hints;
     }

@@ -151,7 +151,7 @@ final class Signatures {
     private List<TypeUse> parameters() {
         variables();
         List<TypeUse> parameters = new ArrayList<>();
-        at++; // (
+        at++; // skip the opening parenthesis
         while (text.charAt(at) != ')') {
             parameters.add(type());
         }
@@ -206,7 +206,7 @@ final class Signatures {
     }
 
     private TypeUse.Named named() {
-        at++; // L
+        at++; // skip the 'L' that starts a class type
         StringBuilder name = new StringBuilder();
         List<TypeUse> arguments = List.of();
         while (true) {
@@ -221,7 +221,7 @@ final class Signatures {
 
     private List<TypeUse> arguments() {
         List<TypeUse> arguments = new ArrayList<>();
-        at++; // <
+        at++; // skip the opening angle bracket
         while (text.charAt(at) != '>') {
             switch (text.charAt(at)) {
                 case '*' -> {
@@ -240,7 +240,7 @@ final class Signatures {
                 default -> arguments.add(type());
             }
         }
-        at++; // >
+        at++; // skip the closing angle bracket
         return List.copyOf(arguments);
     }
 

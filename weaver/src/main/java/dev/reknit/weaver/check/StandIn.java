@@ -3,7 +3,7 @@ package dev.reknit.weaver.check;
 import dev.reknit.weaver.model.MethodModel;
 import net.bytebuddy.jar.asm.Type;
 
-/** Checks a method that substitutes for the guarded one: a fallback or an alternate. */
+/** Checks a method that substitutes for the guarded method: a fallback or an alternate. */
 final class StandIn {
     private static final String STAGE = "java/util/concurrent/CompletionStage";
     private static final String FUTURE = "java/util/concurrent/Future";

@@ -28,8 +28,8 @@ final class Transactions {
             "Lio/micronaut/transaction/annotation/Transactional;");
 
     /**
-     * The class by which the Spring Boot starter is detected. It has been released, so every version of the starter
-     * contains it.
+     * The class whose presence indicates the Spring Boot starter. This class has been released, so every version of the
+     * starter contains it.
      */
     private static final String STARTER = "dev/reknit/spring/ReknitAutoConfiguration";
 

@@ -93,8 +93,8 @@ final class TransientFields {
     }
 
     /**
-     * Returns whether recovery creates instances of a class. An object that only final fields of the durable object
-     * refer to is filled instead, and keeps its transient fields.
+     * Returns whether recovery creates new instances of a class. If only final fields of the durable object refer to an
+     * object, recovery restores that object in place instead, so its transient fields keep their values.
      */
     private static boolean isRecreated(ClassModel part, ClassModel durable, List<ClassModel> types) {
         String descriptor = "L" + part.name() + ";";

@@ -14,8 +14,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Finds state that calls can roll back, but that no record can hold. An object with such state gets no checkpoint, and
- * is recovered only by replaying all its calls.
+ * Finds state that can be rolled back in memory, but cannot be written to a store. An object with such state gets no
+ * checkpoint, and is recovered only by replaying all its calls.
  */
 final class UnsaveableState extends MethodVisitor {
     private static final Pattern TYPES = Pattern.compile(

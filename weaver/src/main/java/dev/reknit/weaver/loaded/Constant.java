@@ -6,8 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks an advice parameter that receives the runtime's object for the guarded method. It comes from an
- * {@code invokedynamic} call site, because a loaded class cannot gain fields.
+ * Marks an advice parameter that receives the runtime's object for the guarded method. That object comes from an
+ * {@code invokedynamic} call site, because fields cannot be added to a loaded class.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.PARAMETER)

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel written) {
 
-    /** The attributes of each annotation by name. Reflection would parse a default again for each request. */
+    /**
+     * Caches the attributes of each annotation by name, because reflection would parse a default value again on each
+     * request.
+     */
     private static final ClassValue<Map<String, Attribute>> ATTRIBUTES = new ClassValue<>() {
         @Override
         protected Map<String, Attribute> computeValue(Class<?> annotation) {

@@ -16,9 +16,10 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves composed annotations, to any depth. With {@code @Retry @interface RemoteCall {}}, {@code @RemoteCall} is the
- * carrier, and acts as the {@code @Retry} that it carries. The mapping of the carrier's attributes is documented in the
- * runtime, which resolves composed annotations by reflection for unwoven classes. Safe for use by several threads.
+ * Resolves composed annotations, to any depth. A composed annotation is called a carrier: given {@code @Retry
+ * @interface RemoteCall {}}, {@code @RemoteCall} acts as the {@code @Retry} that it carries. The mapping of the
+ * carrier's attributes is documented in the runtime, which resolves composed annotations by reflection for unwoven
+ * classes. Safe for use by several threads.
  */
 final class Carriers {
     private static final String PLATFORM = "Ljava/";
@@ -56,7 +57,10 @@ final class Carriers {
         this.index = index;
     }
 
-    /** Finds the annotation with a descriptor among the meta-annotations of the given ones; empty if there is none. */
+    /**
+     * Finds the annotation with the given descriptor among the meta-annotations of the given annotations; returns empty
+     * if there is none.
+     */
     Optional<Found> find(List<AnnotationModel> borne, String descriptor) {
         for (AnnotationModel each : borne) {
             if (!Marks.isOurs(nameOf(each.descriptor()))) {

@@ -84,7 +84,7 @@ public record ClassModel(
         return annotation(Marks.WOVEN).isPresent();
     }
 
-    /** Its superclass, if it has one, and its interfaces. */
+    /** Returns the internal names of the interfaces of this class, and of its superclass if it has one. */
     public List<String> supertypes() {
         List<String> names = new ArrayList<>(interfaces);
         if (superName != null) {
@@ -94,8 +94,8 @@ public record ClassModel(
     }
 
     /**
-     * Whether other classes may inherit annotations from this one: it has a Reknit annotation, or has an annotated
-     * method that they implement or override.
+     * Returns whether other classes may inherit annotations from this class: it has a Reknit annotation, or has an
+     * annotated method that other classes implement or override.
      */
     boolean passesOnAnnotations() {
         boolean annotated = isAnnotated(annotations);

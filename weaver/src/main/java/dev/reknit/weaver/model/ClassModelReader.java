@@ -42,9 +42,9 @@ public final class ClassModelReader extends ClassVisitor {
     }
 
     /**
-     * Reads everything the weaver asks for, method bodies included.
+     * Reads the complete model of a class, including the method bodies.
      *
-     * @throws ClassFileException if it cannot be read
+     * @throws ClassFileException if the class file cannot be read
      */
     public static ClassModel whole(byte[] classFile) {
         return read(classFile, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);

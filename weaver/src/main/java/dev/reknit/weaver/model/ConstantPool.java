@@ -7,8 +7,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The constant pool of a class file and the names that follow it (The Java Virtual Machine Specification, sections 4.1
- * and 4.4), without parsing the rest. It serves to scan many classes, of which few matter. Immutable.
+ * Reads the constant pool of a class file and the class, superclass and interface names that follow it (The Java
+ * Virtual Machine Specification, sections 4.1 and 4.4), without parsing the rest. Used to scan many classes quickly for
+ * the few that are relevant. Immutable.
  */
 public final class ConstantPool {
     private static final int BEGIN = 10;
@@ -70,7 +71,7 @@ public final class ConstantPool {
         return className(number(end + 4));
     }
 
-    /** The internal names of the interfaces it names; those that cannot be read are left out. */
+    /** Returns the internal names of the direct interfaces of the class, omitting names that cannot be read. */
     public List<String> interfaces() {
         List<String> names = new ArrayList<>();
         int count = number(end + 6);
@@ -88,7 +89,10 @@ public final class ConstantPool {
         return members(FIELD);
     }
 
-    /** Returns the references to methods of classes (not interfaces), with the same exceptions as {@link #fields}. */
+    /**
+     * Returns the references to methods of classes (not interfaces), except those whose owner is an array or
+     * unreadable, as in {@link #fields}.
+     */
     public List<MemberReference> methods() {
         return members(METHOD);
     }

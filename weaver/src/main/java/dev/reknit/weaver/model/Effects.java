@@ -62,7 +62,10 @@ final class Effects extends MethodVisitor {
         super.visitTypeInsn(opcode, type);
     }
 
-    /** Adds, at most once, the effect that represents all effects other than calls within the class. */
+    /**
+     * Adds a placeholder that stands for all effects other than calls within the class, unless it has already been
+     * added.
+     */
     private void addOther() {
         if (!hasOther) {
             hasOther = true;

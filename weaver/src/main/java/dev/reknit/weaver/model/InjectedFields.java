@@ -17,7 +17,10 @@ public final class InjectedFields {
 
     private static final String EPHEMERAL = "Ldev/reknit/Ephemeral;";
 
-    /** Lets the Spring Boot starter verify that the field holds a bean. Reflection ignores it without the starter. */
+    /**
+     * The annotation that lets the Spring Boot starter verify that an injected field holds a bean. If the starter is
+     * absent, reflection ignores the annotation.
+     */
     private static final String ASSUMED_BEAN = "Ldev/reknit/spring/AssumedBean;";
 
     private static final String AUTOWIRED = "Lorg/springframework/beans/factory/annotation/Autowired;";

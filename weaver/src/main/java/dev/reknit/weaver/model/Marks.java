@@ -20,7 +20,10 @@ public final class Marks {
     /** The constant of a durable class that lists the classes that may occur in its state, separated by commas. */
     public static final String CLASSES = PREFIX + "classes";
 
-    /** The constant that marks a durable class whose journaled calls write redo records; lists its hazards. */
+    /**
+     * The name of the constant that marks a durable class whose journaled calls write redo records. Its value lists the
+     * problems that the class would have if its calls were replayed.
+     */
     public static final String EFFECTS = PREFIX + "effects";
 
     /** The constant of a saveable class that describes its fields. */

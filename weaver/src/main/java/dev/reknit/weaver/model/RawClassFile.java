@@ -319,7 +319,7 @@ public final class RawClassFile {
         };
     }
 
-    /** Numbers of eight bytes take two entries. */
+    /** Returns the number of extra pool entries that a constant occupies: 1 for a long or double, otherwise 0. */
     private static int furtherEntries(int tag) {
         return tag == LONG || tag == DOUBLE ? 1 : 0;
     }

@@ -36,7 +36,7 @@ public final class StackEffects {
             boolean negates = each >= Opcodes.INEG;
             range(each, each, negates ? size : 2 * size, size);
         }
-        // Each has an int and a long variant; a shift's distance is always an int.
+        // Each shift and bitwise operation has an int and a long variant; a shift's distance is always an int.
         for (int each = Opcodes.ISHL; each <= Opcodes.LXOR; each++) {
             int size = 1 + (each & 1);
             boolean shifts = each <= Opcodes.LUSHR;

@@ -153,8 +153,8 @@ public final class ProjectWeaver {
     }
 
     /**
-     * Makes a module require the runtime, unless the module is signed or sealed. This is needed because the module's
-     * source may require only the annotations.
+     * Makes a module require the runtime, unless the module is signed or records module hashes. This is needed because
+     * the module's source may require only the annotations.
      */
     private @Nullable ModuleDeclaration declareRuntime(RuntimePart needed) throws IOException {
         byte[] classFile = classes.get(ModuleDeclaration.FILE);

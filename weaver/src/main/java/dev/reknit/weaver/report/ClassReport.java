@@ -71,7 +71,7 @@ public record ClassReport(
      * @param plan the member's policies, outermost first
      */
     public record Guarded(String member, List<PolicyInPlan> plan) {
-        /** Whether it is a method. */
+        /** Returns whether the member is a method rather than a field. */
         boolean isMethod() {
             return member.endsWith(")");
         }

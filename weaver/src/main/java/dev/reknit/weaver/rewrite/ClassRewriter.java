@@ -155,7 +155,7 @@ public final class ClassRewriter extends ClassVisitor {
         return plan.durable() != null && !plan.logsEffects();
     }
 
-    /** Whether scopes are opened for a method. */
+    /** Returns whether a method has a state tier, and therefore opens a scope for each call. */
     public boolean opensScopes(String name, String descriptor) {
         return plan.method(name, descriptor).filter(MethodPlan::hasState).isPresent();
     }
@@ -267,7 +267,8 @@ public final class ClassRewriter extends ClassVisitor {
         // The monitor is held during an attempt and its commit or rollback, but not between attempts.
         int monitor = access & Opcodes.ACC_SYNCHRONIZED;
         int outer = method.hasAttempts() ? access & ~Opcodes.ACC_SYNCHRONIZED : access;
-        // Not synthetic: debuggers would not stop in the body, and its lines would not count for coverage.
+        // The body method is not marked synthetic, because debuggers would then not stop in it, and its lines would not
+        // count for coverage.
         int hidden = Opcodes.ACC_PRIVATE | access & STATE_OF_BODY;
         String inner = Names.inner(model.name());
         String bodyName = twoTiers ? Names.innermost(model.name()) : inner;

@@ -16,7 +16,8 @@ abstract class StateWrapper {
     final MethodVisitor code;
 
     /**
-     * The internal name of the type that the gate returns. {@code opened} is the local variable that holds the object.
+     * {@code type} is the internal name of the type that opening the gate returns; {@code opened} is the local variable
+     * that holds the returned object.
      */
     final String type;
 

@@ -63,7 +63,9 @@ final class BoundRules implements Rules {
         try {
             Matcher matcher = free != null ? free : new Matcher(rules, index);
             Map<String, List<Added>> added = matcher.match(type, classFile, candidates);
-            idle.add(matcher); // not reused after a failure, when its state may be incomplete
+            idle.add(
+                    matcher); // If matching throws, the matcher is not returned to the pool, because its state may be
+                              // incomplete.
             return method -> added.getOrDefault(method.name() + method.descriptor(), List.of());
         } catch (RuntimeException | Error failure) {
             Throwable cause = failure.getCause() == null ? failure : failure.getCause();

@@ -39,7 +39,7 @@ final class ClassFileWorld extends BcelWorld {
 
     @Override
     protected @Nullable ReferenceTypeDelegate resolveDelegate(ReferenceType type) {
-        String erasure = type.getErasureSignature(); // Lcom/acme/Foo;
+        String erasure = type.getErasureSignature(); // a descriptor, such as Lcom/acme/Foo;
         String name = erasure.substring(1, erasure.length() - 1).replace('/', '.');
         if (name.equals(given) && givenFile != null) {
             return delegate(type, name, givenFile);

@@ -64,8 +64,8 @@ final class ValueRanges {
     }
 
     /**
-     * Whether a problem is certain without the method. Strings name members or keys, and an attribute that this rule
-     * omits may be set elsewhere.
+     * Returns whether a problem is certain regardless of the method that the rule selects. That is not the case for
+     * strings, which name members or keys, nor for an attribute that this rule omits, which may be set elsewhere.
      */
     private static boolean isAboutValuesAlone(AnnotationValues values, Problem problem) {
         String attribute = problem.attribute().substring(problem.attribute().indexOf('.') + 1);

@@ -64,7 +64,9 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
         return false;
     }
 
-    /** Whether a call that succeeds on the first attempt involves no policy of the attempts tier. */
+    /**
+     * Returns whether a call that succeeds on its first attempt runs without involving any policy of the attempts tier.
+     */
     public boolean isQuiet() {
         return slots() == 0;
     }

@@ -105,7 +105,10 @@ public final class Selection {
         return new ClassPlan(type, methods, fields, List.copyOf(problems), places, durable, refused, replicas, journal);
     }
 
-    /** Skips a generated class, which may have copies of annotations. Warns, in case the class only looks generated. */
+    /**
+     * Skips a generated class, which may have copies of annotations. Reports a warning, because a handwritten class may
+     * have been mistaken for a generated class.
+     */
     private void passOver() {
         if (type.name().contains("$Proxy$_$$_Weld")) {
             return; // Weld copies the annotations into each of its subclasses.

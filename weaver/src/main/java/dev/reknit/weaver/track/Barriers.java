@@ -82,7 +82,10 @@ final class Barriers extends Operands {
         return letsArraysOut;
     }
 
-    /** Passes the parameters to the log, since an enclosing call may have copied them as state. */
+    /**
+     * Emits code that reports the object parameters of a lambda or checkpointed method to the undo log, since an
+     * enclosing call may have copied these objects as state.
+     */
     @Override
     public void visitCode() {
         super.visitCode();
@@ -172,7 +175,10 @@ final class Barriers extends Operands {
         return !isNew(object) && (object != Kind.UNKNOWN || construction.isComplete());
     }
 
-    /** Duplicates the object below a value onto the top of the stack, unless it is new. Returns whether it did. */
+    /**
+     * Emits code that copies the target object of a field write from below the value to the top of the stack, unless
+     * the running method has created that object. Returns whether code was emitted.
+     */
     private boolean fetchObject(int slots) {
         if (!isOld(operand(slots))) {
             return false;

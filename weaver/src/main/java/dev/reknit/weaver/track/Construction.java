@@ -18,12 +18,15 @@ final class Construction {
         complete = !isConstructor;
     }
 
-    /** Notes a {@code new}. */
+    /** Records a {@code new} instruction, whose constructor call is still to come. */
     void created() {
         created++;
     }
 
-    /** Notes the call of a constructor; returns whether it constructs the method's own object. */
+    /**
+     * Records a constructor call, and returns whether it is the {@code super(...)} or {@code this(...)} call that
+     * initializes {@code this}.
+     */
     boolean isOwn() {
         if (complete) {
             return false;

@@ -30,7 +30,10 @@ final class ConstructorFields extends MethodVisitor {
     /** Whether the current expression has passed a comparator or clock to a constructor or factory. */
     private boolean holdsNamed;
 
-    /** Creates the visitor. It adds to {@code named} the fields after which it names a comparator or clock. */
+    /**
+     * Creates the visitor. Whenever the visitor names a comparator or clock after a field, it adds that field to
+     * {@code named}.
+     */
     ConstructorFields(MethodVisitor next, SavedClass saved, Set<String> named) {
         super(OpenedClassReader.ASM_API, next);
         this.saved = saved;

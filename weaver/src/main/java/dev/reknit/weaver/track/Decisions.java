@@ -88,11 +88,11 @@ final class Decisions {
     }
 
     /**
-     * Fixes the nest description with which a class is woven.
+     * Records the final nest description with which a class is woven.
      *
      * @param own whether the class belongs to the tracked nest, rather than only having barriers for other nests
      * @param bonds the result of {@link #bonds} from which the description was computed
-     * @return false, without any change, if that number has grown since
+     * @return false, without any change, if the result of {@link #bonds} has grown since the description was computed
      */
     synchronized boolean give(String name, TrackedNest nest, boolean own, int bonds) {
         if (bonds(name) != bonds) {

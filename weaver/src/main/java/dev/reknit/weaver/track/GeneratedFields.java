@@ -110,7 +110,8 @@ final class GeneratedFields {
         private final Set<Integer> locals = new HashSet<>();
 
         /**
-         * The result types since the first generated value. They identify the generated arguments of {@code this(…)}.
+         * The result types of the calls made since the first generated value was read. They are used to recognize which
+         * arguments of {@code this(…)} are generated.
          */
         private final Set<Type> produced = new HashSet<>();
 

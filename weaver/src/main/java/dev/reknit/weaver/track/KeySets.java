@@ -6,8 +6,9 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Replaces the results of some calls of {@code ConcurrentHashMap.newKeySet} with tracked sets. The JDK's class is final,
- * so that is possible only where {@link PlainCreations} has seen the result used as a {@code Set} or {@code Collection}.
+ * Replaces the results of some calls of {@code ConcurrentHashMap.newKeySet} with tracked sets. The JDK's class is
+ * final, so that is possible only where {@link PlainCreations} has seen the result used as a {@code Set} or
+ * {@code Collection}.
  */
 final class KeySets extends MethodVisitor {
 
@@ -26,7 +27,10 @@ final class KeySets extends MethodVisitor {
         return name.equals("newKeySet") && owner.equals("java/util/concurrent/ConcurrentHashMap");
     }
 
-    /** Returns whether a descriptor ends with a type that the tracked set has. */
+    /**
+     * Returns whether a field's type, or a method's return type, is {@code Set} or {@code Collection}, and can
+     * therefore hold the tracked set.
+     */
     static boolean fits(String descriptor) {
         String type = descriptor.substring(descriptor.indexOf(')') + 1);
         return type.equals("Ljava/util/Set;") || type.equals("Ljava/util/Collection;");

@@ -105,7 +105,9 @@ final class LibraryClasses {
                 || LibraryTransients.areDerived(type, index);
     }
 
-    /** Returns the superclasses in a state, without those that no woven class of the state needs. */
+    /**
+     * Returns the superclasses of the types in a state, omitting superclasses that no woven class of the state needs.
+     */
     Set<String> inherited(StateTypes types) {
         Set<String> needed = new HashSet<>();
         for (String each : types.declared()) {

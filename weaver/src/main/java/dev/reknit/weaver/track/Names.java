@@ -67,7 +67,7 @@ final class Names {
         return has(woven, TRACKED, TRACKED_FACE);
     }
 
-    /** Whether objects of a woven class bear marks. */
+    /** Returns whether instances of a woven class have a mark field. */
     static boolean isMarked(ClassModel woven) {
         return has(woven, MARKED, MARKED_FACE);
     }

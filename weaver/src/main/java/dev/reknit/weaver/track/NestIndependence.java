@@ -10,9 +10,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests whether a class is independent of its nest: it writes no field of another member, reads none that holds an
- * object, and exchanges no arrays with them. Such a class may stay unwoven, and the other members treat it as a class
- * outside the nest.
+ * Tests whether a class is independent of its nest: it writes no field of another nest member, reads no reference field
+ * of another member, and exchanges no arrays with other members. Such a class may stay unwoven, and the other members
+ * treat it as a class outside the nest.
  */
 final class NestIndependence extends ClassVisitor {
     private final String name;

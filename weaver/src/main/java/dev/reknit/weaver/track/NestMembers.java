@@ -51,7 +51,10 @@ record NestMembers(String host, Map<String, Member> members) {
         return new NestMembers(host, members);
     }
 
-    /** Old class files name only their enclosing class, which may itself be nested. */
+    /**
+     * Finds the nest host by following enclosing classes, because old class files name only their enclosing class,
+     * which may itself be nested.
+     */
     private static @Nullable String host(ClassModel type, ClassIndex index) {
         ClassModel found = type;
         for (int steps = 0; steps < LIMIT; steps++) {

@@ -68,7 +68,7 @@ abstract class Operands extends MethodVisitor {
         return above < size;
     }
 
-    /** Notes that the object under construction has not escaped this constructor. */
+    /** Records that the object under construction has not yet escaped from this constructor. */
     final void hideSelf() {
         selfHidden = true;
     }
@@ -243,7 +243,7 @@ abstract class Operands extends MethodVisitor {
         called(descriptor, false);
     }
 
-    /** Notes that a call took its arguments and left its result. */
+    /** Updates the simulated stack for a call: pops the arguments and pushes the result. */
     final void called(String descriptor, boolean onObject) {
         int sizes = Type.getArgumentsAndReturnSizes(descriptor);
         int taken = (sizes >> 2) - (onObject ? 0 : 1);

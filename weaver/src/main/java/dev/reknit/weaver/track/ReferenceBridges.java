@@ -86,7 +86,10 @@ final class ReferenceBridges {
                 && (flags & LambdaMetafactory.FLAG_SERIALIZABLE) != 0;
     }
 
-    /** Whether a method rebuilds or assigns references that are not saved. */
+    /**
+     * Returns whether a method may keep views of the state: it assigns an instance field of a reference type that is
+     * not saved, or is an {@code @AfterRecovery} method.
+     */
     private boolean mayKeepViews(MethodModel method) {
         for (MethodModel.FieldWrite each : method.writes()) {
             FieldModel field = type.field(each.field()).orElse(null);

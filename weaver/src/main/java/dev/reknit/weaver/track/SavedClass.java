@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * A class whose instances can be written to a store, and loaded from it.
  *
  * @param name the internal name
- * @param chained whether its superclass is saveable too; otherwise the superclass has no state, and a no-argument
+ * @param chained whether its superclass is saveable too; if not, the superclass is stateless and has a no-argument
  *     constructor
- * @param made whether instances are created from stored data; otherwise its own constructors create them, and they are
- *     then filled
- * @param fields the state fields that it declares, in stored order
+ * @param made whether instances are created from stored data; if not, the class's own constructors create the
+ *     instances, and the stored values are then written to their fields
+ * @param fields the state fields that the class declares, in stored order
  * @param classes for a durable class, the names of the classes that its state may contain, separated by commas;
  *     otherwise null
  * @param reflects whether it is a durable class whose methods can reach a write by reflection

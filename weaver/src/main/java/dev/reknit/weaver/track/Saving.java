@@ -45,9 +45,9 @@ final class Saving {
     }
 
     /**
-     * Adds the saveable classes to a nest.
+     * Returns a copy of a nest that includes its saveable classes.
      *
-     * @param tracked forces the decision on superclasses
+     * @param tracked tests whether a superclass is tracked, and makes that decision if it is still open
      */
     TrackedNest choose(TrackedNest nest, NestMembers kin, Superclasses.Known tracked, TrackingDecisions.Plans plans) {
         for (Member each : kin.members().values()) {

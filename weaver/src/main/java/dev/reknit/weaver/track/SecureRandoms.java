@@ -35,7 +35,10 @@ final class SecureRandoms extends MethodVisitor {
         return method.equals("<clinit>") ? next : new SecureRandoms(next);
     }
 
-    /** Returns whether a use shows that code has a generator to replace. */
+    /**
+     * Returns whether a field or method reference shows that the code uses a {@code SecureRandom} that must be
+     * replaced.
+     */
     static boolean concerns(Use use) {
         return use.isField() ? use.descriptor().equals(DESCRIPTOR) : use.owner().equals(TYPE);
     }

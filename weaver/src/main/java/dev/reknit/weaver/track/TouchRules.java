@@ -316,7 +316,10 @@ final class TouchRules {
         }
     }
 
-    /** A default method of another nest may lack barriers although the class of its receiver has them. */
+    /**
+     * Returns whether a call may resolve to a default method of another nest. Such a method may lack barriers even if
+     * the class of its receiver has them.
+     */
     private boolean isForeignDefault(ClassModel callee, String name, String descriptor) {
         List<ClassModel> types = new ArrayList<>(index.withSuperclasses(callee));
         Set<String> seen = new HashSet<>();

@@ -56,7 +56,7 @@ public record TrackedNest(
         return saved.containsKey(internalName);
     }
 
-    /** Whether objects of a class bear marks. */
+    /** Returns whether instances of a class have a mark field, because the class is tracked or saveable. */
     boolean marks(String internalName) {
         return members.containsKey(internalName) || saved.containsKey(internalName);
     }

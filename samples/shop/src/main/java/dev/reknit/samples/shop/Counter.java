@@ -29,7 +29,7 @@ class Counter {
         this.parcels = parcels;
     }
 
-    /** A request that repeats an id gets the first receipt. */
+    /** Places an order. A request that repeats an id gets the receipt of the first request with that id. */
     @PostMapping("/orders/{article}")
     @RateLimit(200)
     Checkout.Receipt order(@PathVariable String article, @RequestParam Optional<String> id) {

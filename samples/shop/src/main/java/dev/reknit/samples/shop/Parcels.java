@@ -24,7 +24,10 @@ class Parcels {
         this.database = database;
     }
 
-    /** While it waits, the run holds no thread and survives restarts. */
+    /**
+     * Ships an order once it is paid. While waiting for the payment, the workflow run holds no thread and survives
+     * restarts.
+     */
     @Workflow(name = WORKFLOW, keep = "1h")
     void ship(@Key String order, int cents) {
         pack(order);
@@ -37,7 +40,10 @@ class Parcels {
         dispatch(order);
     }
 
-    /** The confirmation may come before the run waits for it, and the payment provider may repeat its event. */
+    /**
+     * Sends a payment confirmation to the workflow run of an order. The confirmation may arrive before the run waits
+     * for it, and the payment provider may repeat its event.
+     */
     Delivery confirm(String order, String event, int cents) {
         return Workflows.send(WORKFLOW, order, PAYMENT, new Payment(cents), event);
     }

@@ -11,7 +11,10 @@ import org.springframework.stereotype.Component;
 class Visits {
     private long count;
 
-    /** Commits with the record of the step, so each order is counted exactly once. */
+    /**
+     * Increments and returns the count. The change commits with the record of the step, so each order is counted
+     * exactly once.
+     */
     @Step
     @Journaled
     long next() {

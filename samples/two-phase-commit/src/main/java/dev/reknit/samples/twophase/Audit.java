@@ -2,7 +2,7 @@ package dev.reknit.samples.twophase;
 
 import java.util.List;
 
-/** The line in which the shop reports the orders that each participant has. */
+/** Formats the line in which the shop reports the orders recorded by each transaction participant. */
 final class Audit {
     private Audit() {}
 

@@ -70,7 +70,8 @@ final class Resources {
         // With a single process, Narayana needs no sockets.
         arjPropertyManager.getCoordinatorEnvironmentBean().setTransactionStatusManagerEnable(false);
         arjPropertyManager.getCoreEnvironmentBean().setProcessImplementationClassName(UuidProcessId.class.getName());
-        // Recovery never runs beside a transaction here, so it need not wait for one to end.
+        // In this sample, recovery never runs concurrently with a transaction, so it need not wait for transactions to
+        // end.
         recoveryPropertyManager.getRecoveryEnvironmentBean().setRecoveryBackoffPeriod(1);
         jtaPropertyManager.getJTAEnvironmentBean().setOrphanSafetyInterval(0);
         return com.arjuna.ats.jta.TransactionManager.transactionManager();

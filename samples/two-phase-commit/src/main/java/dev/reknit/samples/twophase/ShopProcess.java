@@ -26,8 +26,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shop's process. It recovers, and then obeys one command a line: {@code audit}, or {@code sell ORDER [STEP]}. A sale
- * pauses at that {@link Step} until the next line arrives.
+ * The shop's process. It runs recovery, and then executes one command per input line: {@code audit}, or {@code sell
+ * ORDER [STEP]}. A sale pauses at the given {@link Step} until the next line arrives.
  */
 public final class ShopProcess {
     private final BufferedReader commands =

@@ -34,7 +34,7 @@ public final class Abroad {
         }
     }
 
-    /** Has the private fallback of its superclass. */
+    /** Inherits a fallback whose method is private to the superclass. */
     public static class Speechless extends Answering {
         @Override
         public String ask(String question) {

@@ -33,7 +33,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A state that is too large to be compared by each call, and is changed in ways that no write barrier sees. */
+/**
+ * A durable class whose state is too large to compare on every call, and is changed in ways that bypass the write
+ * barriers.
+ */
 @Checkpointed(journal = JournalMode.EFFECTS)
 @SuppressWarnings({"JavaUtilDate", "UnnecessaryMethodReference"})
 class Club {

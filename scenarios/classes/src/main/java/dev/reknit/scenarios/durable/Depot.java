@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Has parcels, which move to other depots. */
+/** A durable depot whose parcels can move to other depots. */
 @Checkpointed
 public class Depot {
     @Key

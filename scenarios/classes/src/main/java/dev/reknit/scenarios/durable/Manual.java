@@ -4,7 +4,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Recover;
 
-/** Recovered only on request. */
+/** A durable class that is recovered only on explicit request. */
 @Checkpointed(recover = Recover.MANUAL)
 public final class Manual {
     private int count;

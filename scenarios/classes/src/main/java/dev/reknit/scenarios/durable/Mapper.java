@@ -11,7 +11,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Writes as a library does: it is not woven, and the weaver cannot see that it uses reflection. */
+/**
+ * Writes fields by reflection, as a mapping library does. This class is not woven, and the weaver cannot see that it
+ * uses reflection.
+ */
 final class Mapper {
     static final BiConsumer<Object, String> BY_FIELD = (target, name) -> set(target, "name", name);
     static final BiConsumer<Object, String> BY_HANDLE = Mapper::setByHandle;

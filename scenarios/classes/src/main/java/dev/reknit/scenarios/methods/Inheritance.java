@@ -8,7 +8,7 @@ import dev.reknit.scenarios.Script;
 public final class Inheritance {
     private Inheritance() {}
 
-    /** Guarded, and extended by the others. */
+    /** A class with a guarded method, which the other classes extend. */
     public static class Parent {
         protected final Script script;
 
@@ -77,7 +77,7 @@ public final class Inheritance {
         }
     }
 
-    /** Overrides without annotation: unguarded. */
+    /** Overrides the method without an annotation, so the override is not guarded. */
     public static class Bare extends Parent {
         public Bare(Script script) {
             super(script);

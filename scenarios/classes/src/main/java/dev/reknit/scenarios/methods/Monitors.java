@@ -6,7 +6,10 @@ import dev.reknit.Fallback;
 import dev.reknit.Retry;
 import dev.reknit.scenarios.Script;
 
-/** {@code synchronized} methods: the monitor is held for an attempt and for restoring, not for a wait. */
+/**
+ * Guarded {@code synchronized} methods. The monitor is held during an attempt and while state is restored, but not
+ * while waiting between attempts.
+ */
 public final class Monitors {
     @Ephemeral
     private final Script script;

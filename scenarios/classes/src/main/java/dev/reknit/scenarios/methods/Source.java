@@ -3,7 +3,7 @@ package dev.reknit.scenarios.methods;
 import dev.reknit.Retry;
 import dev.reknit.scenarios.Script;
 
-/** Generic superclasses; the methods that override theirs have bridge methods. */
+/** A generic superclass. The compiler generates bridge methods for the overrides in its subclasses. */
 public abstract class Source<T> {
     public abstract T next(T after, Script script);
 
@@ -19,7 +19,7 @@ public abstract class Source<T> {
             return after + script.attempt();
         }
 
-        /** A covariant result: another bridge. */
+        /** Has a covariant return type, which also requires a bridge method. */
         @Override
         @Retry(maxRetries = 2, jitter = 0)
         public String any(Script script) {

@@ -35,7 +35,7 @@ public interface Greeter {
         return "private static " + script.attempt();
     }
 
-    /** Takes everything from the interface. */
+    /** Inherits the default methods without overriding them. */
     record Plain(Script script) implements Greeter {}
 
     /** Overrides the default method with a guarded method that calls it. */

@@ -46,7 +46,10 @@ public final class FaultProxy implements AutoCloseable {
         links.forEach(each -> each.dropping = true);
     }
 
-    /** Sets whether open and new connections fall silent. A silent connection never recovers. */
+    /**
+     * Sets whether all traffic on open and new connections is dropped. A connection that has started dropping traffic
+     * never recovers.
+     */
     public synchronized void setSilent(boolean is) {
         silent = is;
         if (is) {
@@ -62,7 +65,7 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** Forwards new connections to another port. Open ones stay where they are until {@link #reset()}. */
+    /** Forwards new connections to another port. Open connections keep their current target until {@link #reset()}. */
     public synchronized void redirect(int port) {
         target = port;
     }

@@ -40,7 +40,11 @@ public final class PostgresServer implements AutoCloseable {
                 "--no-sync");
     }
 
-    /** @param creates the command that creates the data */
+    /**
+     * Creates the data folder and starts the server.
+     *
+     * @param creates the PostgreSQL program that creates the data folder
+     */
     private PostgresServer(List<String> settings, String creates, String... arguments)
             throws IOException, InterruptedException {
         this.settings = settings;

@@ -21,13 +21,13 @@ public class TwoOwners {
 
     private final Frame frame = new Frame.Padded();
 
-    /** One thread. */
+    /** Makes the calls of the first thread. */
     @Actor
     public void one(II_Result result) {
         result.r1 = calls();
     }
 
-    /** The other. */
+    /** Makes the calls of the second thread. */
     @Actor
     public void other(II_Result result) {
         result.r2 = calls();

@@ -18,8 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A mirror on a loopback port of its own that misbehaves by plan. Safe for use by several
- * threads.
+ * A mirror server that listens on its own loopback port and injects planned faults. Safe for use by several threads.
  */
 public final class MirrorServer implements Closeable {
     private static final Duration DOWN = Duration.ofMillis(1_500);
@@ -36,7 +35,7 @@ public final class MirrorServer implements Closeable {
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final InetSocketAddress address;
 
-    /** Null while the mirror is dead. */
+    /** The listening socket, or null while the mirror is down. */
     private @Nullable ServerSocket listener;
 
     private boolean closed;

@@ -46,7 +46,7 @@ public final class Tree {
         return new Tree(root, new Manifest(entries));
     }
 
-    /** The folder. */
+    /** Returns the folder that contains the files. */
     public Path root() {
         return root;
     }
