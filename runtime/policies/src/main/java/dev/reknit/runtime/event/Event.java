@@ -169,10 +169,10 @@ public sealed interface Event
     }
 
     /**
-     * No further attempt is made though the last one failed.
+     * No further attempt is made, although the last attempt failed.
      *
-     * @param attempts how many were made
-     * @param reason why no other follows
+     * @param attempts the number of attempts made
+     * @param reason why no further attempt is made
      * @param failure the last failure; null for a result that was not accepted
      */
     record GaveUp(
@@ -237,10 +237,10 @@ public sealed interface Event
     }
 
     /**
-     * A fallback answered in place of a call that failed.
+     * A fallback supplied the result of a failed call.
      *
      * @param fallback the method or handler class
-     * @param failure why it was needed
+     * @param failure the failure that triggered the fallback
      */
     record FallbackUsed(Site site, String fallback, Throwable failure) implements AtSite {
         @Override
@@ -473,9 +473,9 @@ public sealed interface Event
     }
 
     /**
-     * The policies of a method could not be built; it runs without any.
+     * The policies of a method could not be built, so the method runs unguarded.
      *
-     * @param failure why
+     * @param failure the cause
      */
     record PlanFailed(Site site, Throwable failure) implements AtSite {
         @Override

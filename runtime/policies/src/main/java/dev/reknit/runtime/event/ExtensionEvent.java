@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The flight recorder reads the record's components. In a named module, the record is to be public in an exported
- * package, or its package open to {@code dev.reknit.policies}. With a component {@code site}, lines are limited for each place.
+ * <p>The flight recorder reads the record's components. In a named module, the record must be public in an exported
+ * package, or its package must be open to {@code dev.reknit.policies}. If the record has a component named
+ * {@code site}, its log lines are rate-limited separately for each site.
  */
 public non-sealed interface ExtensionEvent extends Event {
     @Override
@@ -28,8 +29,8 @@ public non-sealed interface ExtensionEvent extends Event {
     }
 
     /**
-     * Returns the code, by default the simple class name in upper case: {@code CACHE_MISSED} for {@code CacheMissed}. An
-     * override must draw from a fixed set of codes, because the log keeps a rate limit for each.
+     * Returns the code, by default the simple class name in upper case: {@code CACHE_MISSED} for {@code CacheMissed}.
+     * An override must draw from a fixed set of codes, because the log keeps a rate limit for each.
      */
     @Override
     default EventCode eventCode() {

@@ -13,7 +13,7 @@ public interface Fields {
         put(name, value);
     }
 
-    /** A failure on one line: its class and message. */
+    /** Returns the class and message of a failure on one line. */
     static String describe(@Nullable Throwable failure) {
         return failure == null ? "none" : failure.toString().replace('\n', ' ').replace('\r', ' ');
     }

@@ -193,7 +193,7 @@ final class JfrType {
         List<AnnotationElement> annotations = new ArrayList<>(List.of(more));
         annotations.add(new AnnotationElement(Label.class, label(name)));
         Method accessor = component.getAccessor();
-        accessor.trySetAccessible(); // The record need not be public.
+        accessor.trySetAccessible(); // The accessor must be made accessible, because the record need not be public.
         fields.add(new Field(new ValueDescriptor(type, name, annotations), accessor, reading));
     }
 }

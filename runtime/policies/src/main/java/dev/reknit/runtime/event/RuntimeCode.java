@@ -82,7 +82,8 @@ public enum RuntimeCode implements Condition {
     AGENT_SLF4J_UNUSABLE(
             "agent", WARN, "SLF4J unusable, logging to stderr", "loader failure", "use SLF4J 1.7 or newer");
 
-    @SuppressWarnings("ImmutableEnumChecker") // The list in the definition is unmodifiable.
+    @SuppressWarnings(
+            "ImmutableEnumChecker") // The warning is suppressed because the list in the definition is unmodifiable.
     private final Definition definition;
 
     RuntimeCode(String topic, Severity severity, String message, String fields, String fix) {

@@ -39,7 +39,7 @@ public final class Slf4jListener implements Listener {
     /** Creates a listener over the SLF4J that this class sees. */
     public Slf4jListener() {}
 
-    /** A listener, or none where SLF4J is not on the class path. */
+    /** Returns a new listener, or an empty result if SLF4J is not on the class path. */
     public static Optional<Slf4jListener> ifPresent() {
         try {
             Slf4jListener listener = new Slf4jListener();

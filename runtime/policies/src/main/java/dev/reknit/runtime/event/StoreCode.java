@@ -164,7 +164,8 @@ public enum StoreCode implements Condition {
             "method object",
             "annotate the reading method with @Checkpointed, unless it is part of that call, as in a parallel stream");
 
-    @SuppressWarnings("ImmutableEnumChecker") // The list in the definition is unmodifiable.
+    @SuppressWarnings(
+            "ImmutableEnumChecker") // The warning is suppressed because the list in the definition is unmodifiable.
     private final Definition definition;
 
     StoreCode(Severity severity, String message, String fields, String fix) {

@@ -29,7 +29,8 @@ public enum WeaveCode implements Condition {
     STATE_TRANSIENT_UNSET("transient fields are unset after recovery"),
     JOURNAL_LOGS_CALLS("durable class logs calls instead of effects");
 
-    @SuppressWarnings("ImmutableEnumChecker") // The list in the definition is unmodifiable.
+    @SuppressWarnings(
+            "ImmutableEnumChecker") // The warning is suppressed because the list in the definition is unmodifiable.
     private final Definition definition;
 
     WeaveCode(String message) {

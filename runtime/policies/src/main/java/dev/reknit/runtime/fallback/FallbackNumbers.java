@@ -6,7 +6,7 @@ import java.util.List;
 
 /** The numeric attributes of a {@link dev.reknit.Fallback}, and their allowed ranges. */
 public record FallbackNumbers(long maxAge, long maxWeight) {
-    /** Every number that is out of range; empty if all are allowed. */
+    /** Returns a violation for each attribute that is out of range. */
     public List<Violation> violations() {
         List<Violation> found = new ArrayList<>();
         if (maxAge < 0) {

@@ -13,7 +13,7 @@ public record HedgeNumbers(long delay, double quantile, BudgetNumbers budget) {
                 hedge.delay(), hedge.quantile(), new BudgetNumbers(hedge.budgetRatio(), hedge.budgetFloor()));
     }
 
-    /** Every number that is out of range; empty if all are allowed. */
+    /** Returns a violation for each attribute that is out of range. */
     public List<Violation> violations() {
         List<Violation> found = new ArrayList<>();
         if (delay < 0) {

@@ -142,7 +142,10 @@ final class HedgePolicy implements Policy {
         return true;
     }
 
-    /** Registers the outcome of an attempt, and returns whether it is an answer, which wins the race. */
+    /**
+     * Registers the outcome of an attempt, and returns whether the outcome is classified as an answer. The first such
+     * outcome wins the race.
+     */
     static boolean wins(Run run, @Nullable Object value, @Nullable Throwable failure) {
         run.track(value);
         return run.classification().verdict(run.self(), value, failure).isAnswer();

@@ -19,7 +19,7 @@ final class Latencies {
     private final AtomicInteger recorded = new AtomicInteger();
     private volatile long[] sorted = {};
 
-    /** Takes a duration into account. */
+    /** Records the latency of a call. */
     void record(long took) {
         int number = recorded.getAndUpdate(before -> before == Integer.MAX_VALUE ? KEPT : before + 1);
         nanos.set(number % KEPT, Math.max(0, took));

@@ -35,7 +35,7 @@ public final class Inputs {
      * Prepares the arguments of a call before its first attempt.
      *
      * @param declared the types of the parameters
-     * @param replaceable whether attempts can be given wrappers instead of the caller's arguments
+     * @param replaceable whether attempts may receive wrappers instead of the caller's arguments
      */
     public static Inputs of(Class<?>[] declared, @Nullable Object[] arguments, boolean replaceable) {
         Inputs all = new Inputs(arguments);

@@ -36,7 +36,8 @@ final class Position {
     }
 
     /**
-     * Notes that an attempt sets a mark, which replaces ours unless nothing has been read yet.
+     * Records that an attempt sets its own mark. After a read, the new mark replaces the mark at the start of the
+     * input, so rewinding becomes impossible.
      *
      * @param limit the attempt's read limit
      * @return the read limit to use

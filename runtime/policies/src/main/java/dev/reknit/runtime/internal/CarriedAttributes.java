@@ -15,10 +15,11 @@ public final class CarriedAttributes {
     private CarriedAttributes() {}
 
     /**
-     * Returns whether an attribute yields to another carried annotation's attribute of the same name. Existing composed
-     * annotations rely on {@code name} and {@code scope} meaning the breaker's, and {@code maxWait} the bulkhead's.
+     * Returns whether an attribute gives precedence to an attribute of the same name in another policy annotation on
+     * the same composed annotation. Existing composed annotations rely on {@code name} and {@code scope} referring to
+     * the circuit breaker, and {@code maxWait} to the bulkhead.
      *
-     * @param annotation its binary or internal name
+     * @param annotation the binary or internal name of the annotation that declares the attribute
      */
     public static boolean yields(String annotation, String attribute) {
         int simple = Math.max(annotation.lastIndexOf('.'), annotation.lastIndexOf('/')) + 1;

@@ -1,6 +1,9 @@
 package dev.reknit.runtime.internal;
 
-/** A path or URL is rejected. The message has the value without its secrets, the cause and the remedy. */
+/**
+ * Thrown when a path or URL is rejected. The message contains the value with its secrets masked, the cause and the
+ * remedy.
+ */
 public final class LocationException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 

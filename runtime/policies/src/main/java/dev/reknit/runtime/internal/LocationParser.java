@@ -96,7 +96,10 @@ record LocationParser(Path base, String home, boolean windows) {
         return QUOTED.matcher(text).matches() ? unquoted(text.substring(1, text.length() - 1)) : text;
     }
 
-    /** Passwords and the object key after {@code #} may contain anything, so they are not checked. */
+    /**
+     * Validates a remote URL. Passwords and the object key after {@code #} may contain anything, so they are not
+     * checked.
+     */
     private static Location remote(String value, String text) {
         String checked = Redaction.of(text)
                 .replaceFirst("(?s)(?<!\\s)#.*", "")

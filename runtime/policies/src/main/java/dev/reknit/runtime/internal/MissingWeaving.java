@@ -42,7 +42,9 @@ public final class MissingWeaving {
         } catch (ReflectiveOperationException absent) {
             return;
         }
-        @SuppressWarnings("unchecked") // The agent depends on the runtime, so its types cannot be named here.
+        @SuppressWarnings(
+                "unchecked") // The cast is unchecked because this module cannot name the agent's types: the agent
+                             // depends on the runtime.
         Consumer<List<Path>> attach = (Consumer<List<Path>>) agent;
         attach.accept(Stream.ofNullable(main == null ? null : location(main)).toList());
     }
@@ -72,7 +74,7 @@ public final class MissingWeaving {
         return folders(classes).findAny().isPresent();
     }
 
-    /** Returns a clause that ends with the VM option under which the classes are woven as they load. */
+    /** Returns advice for an error message, ending with the VM option that weaves the given classes at load time. */
     public static String remedy(Collection<Class<?>> classes) {
         String version =
                 Objects.requireNonNullElse(Checkpointed.class.getPackage().getImplementationVersion(), "");

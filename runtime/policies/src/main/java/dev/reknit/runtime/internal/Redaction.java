@@ -14,7 +14,10 @@ public final class Redaction {
     private static final Pattern PARAMETER = Pattern.compile(
             "(?is)([?&;:(, ][\\w.-]*(?:pass|pwd|secret|token|sig|key|credential|auth)[\\w.-]*=).*?(?=[&;][\\w.-]+=|$)");
 
-    /** {@code //user:password@}, but not {@code //host:5432/shop?user=ann@example.com}. */
+    /**
+     * Matches the password in {@code //user:password@}, but does not match
+     * {@code //host:5432/shop?user=ann@example.com}.
+     */
     private static final Pattern PASSWORD =
             Pattern.compile("(?s)((?:[:/]/|:\\\\+)[^/:?\\[]*:)(?!\\d+(?:[/,][^@]*)?[?;][^@]*=).*@");
 

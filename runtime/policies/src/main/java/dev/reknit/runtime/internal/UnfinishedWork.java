@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class UnfinishedWork {
     private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();
 
-    /** Keeps the references reachable. */
+    /** Keeps the references to the watched stages reachable, because an unreachable reference is never enqueued. */
     private static final Set<Watched> WATCHED = ConcurrentHashMap.newKeySet();
 
     private final List<Watched> running = new ArrayList<>(0);

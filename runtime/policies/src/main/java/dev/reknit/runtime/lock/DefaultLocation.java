@@ -48,7 +48,7 @@ final class DefaultLocation {
         }
     }
 
-    /** Returns whether a store was bound that changes the choice. */
+    /** Returns whether a store that was bound after the lock store was chosen would lead to a different choice. */
     boolean isOutdated() {
         return outdated;
     }

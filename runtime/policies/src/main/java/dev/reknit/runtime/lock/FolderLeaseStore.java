@@ -268,8 +268,8 @@ public final class FolderLeaseStore implements LeaseStore {
     }
 
     /**
-     * Stops the sweep, but releases no lease. A holder cannot detect the loss of its lease, so it must keep the lease
-     * until its call ends.
+     * Stops the deletion of idle lock files, but releases no lease. A holder cannot detect the loss of its lease, so it
+     * must keep the lease until its call ends.
      */
     @Override
     public void close() {

@@ -57,7 +57,7 @@ public final class IdleSweep implements AutoCloseable {
         try {
             task.run();
         } catch (IOException | RuntimeException unavailable) {
-            // Idle names only take space, and the next release schedules another sweep.
+            // The failure is ignored: idle names only take space, and the next release schedules another sweep.
         }
         synchronized (this) {
             next = null;

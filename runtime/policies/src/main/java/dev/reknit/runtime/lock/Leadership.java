@@ -99,8 +99,8 @@ final class Leadership implements AutoCloseable {
         } finally {
             askedNanos = environment
                     .clock()
-                    .nanoTime(); // Set after the request, so that queued callers share its answer no matter how long
-                                 // the request took.
+                    .nanoTime(); // The time is read after the request, so that queued callers reuse the store's answer
+                                 // no matter how long the request took.
         }
     }
 

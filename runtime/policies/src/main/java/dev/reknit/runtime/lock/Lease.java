@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Other systems can reject a stale holder, such as one that was paused, by storing the highest fencing token:
  *
  * <pre>{@code
- * update report set text = ?, token = ? where id = ? and token <= ?        -- twice Lease.token()
+ * update report set text = ?, token = ? where id = ? and token <= ?        -- both tokens are Lease.token()
  * }</pre>
  */
 public final class Lease {
@@ -27,7 +27,10 @@ public final class Lease {
 
     private static final long[] NO_TOKENS = {};
 
-    /** Whether any thread has ever held a lease. Not volatile: a thread that holds one has set or seen it. */
+    /**
+     * Whether any thread has ever held a lease. The field need not be volatile, because a thread that holds a lease has
+     * already written or read the value true.
+     */
     private static boolean used;
 
     private final String name;
@@ -35,7 +38,7 @@ public final class Lease {
     private final Clock clock;
     private final boolean neverExpires;
 
-    /** The threads that run under this lease, once for each call. */
+    /** The threads that run under this lease, with one entry for each call. */
     private final List<Thread> threads = new ArrayList<>(2);
 
     /** The threads that {@link #lose} has interrupted. */

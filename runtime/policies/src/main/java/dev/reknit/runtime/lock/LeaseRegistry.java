@@ -91,9 +91,10 @@ public final class LeaseRegistry implements AutoCloseable {
     }
 
     /**
-     * Notes a store that the application has bound, since locks follow a store by default. Never blocks.
+     * Records that the application has bound an object store, because by default locks are kept on the server of such a
+     * store. Never blocks.
      *
-     * @param locks opens locks on the store's server; null for a local store
+     * @param locks opens a lock store on the object store's server; null for a local store
      * @hidden Internal; not part of the API.
      */
     public void storeBound(String name, @Nullable Function<Map<String, String>, LeaseStore> locks) {
@@ -140,7 +141,7 @@ public final class LeaseRegistry implements AutoCloseable {
         NamedLock known = entry == null ? null : entry.get();
         if (known == null) {
             known = new NamedLock(lease, store(loader), environment);
-            locks.remove(lease); // Otherwise put would keep the old key object.
+            locks.remove(lease); // Remove the entry first, because put would keep the old, weakly held key object.
             locks.put(lease, new WeakReference<>(known));
         }
         return known;
@@ -244,7 +245,7 @@ public final class LeaseRegistry implements AutoCloseable {
             try {
                 each.close();
             } catch (RuntimeException expires) {
-                // The lease expires instead.
+                // If the release fails, the lease simply expires.
             }
         }
     }

@@ -76,7 +76,7 @@ final class LockFile implements AutoCloseable {
         }
     }
 
-    /** Reads a file without locking it. One that is missing, or open in this process, reads as empty. */
+    /** Reads a file without locking it. A file that is missing, or open in this process, is treated as empty. */
     static Content peek(Path path) throws IOException {
         synchronized (OPEN) {
             try {
@@ -110,7 +110,7 @@ final class LockFile implements AutoCloseable {
         for (int i = 0; i < TRIES; i++) {
             boolean locked =
                     lock(); // Lock before reading. Otherwise another process could acquire and release the lock after
-                            // the token was read.
+            // the token was read.
             String text = read();
             content = Content.of(text);
             // If the reopened file contains the same tombstone, a crash has interrupted its deletion, and the file can
@@ -125,7 +125,7 @@ final class LockFile implements AutoCloseable {
             } else {
                 LockSupport.parkNanos(
                         1_000_000); // The file names no holder, so a sweep may be holding the lock briefly. Wait and
-                                    // try again.
+                // try again.
             }
         }
         return false;

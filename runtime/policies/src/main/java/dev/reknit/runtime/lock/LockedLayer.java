@@ -16,7 +16,10 @@ final class LockedLayer implements Layer {
     /** The attempt's request for the lock; null if an enclosing call holds it. */
     private NamedLock.@Nullable Request request;
 
-    /** The lease of an enclosing call. It is retained, because that call may end before this one's stage. */
+    /**
+     * The lease of an enclosing call. This layer holds a reference to the lease, because the enclosing call may end
+     * before the stage of this call completes.
+     */
     private @Nullable Lease outer;
 
     LockedLayer(LockedPolicy policy, Run run) {

@@ -61,7 +61,7 @@ final class NamedLock {
             this.unusable = unusable;
         }
 
-        /** Returns how much longer it may wait. Requests to the store count as waiting. */
+        /** Returns how much longer this request may wait. Time spent in calls to the store counts as waiting. */
         long remainingNanos() {
             return Math.max(0, maxWaitNanos - (environment.clock().nanoTime() - beganNanos));
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Renewal {
     private static final int RENEWALS = 3;
 
-    /** A holder gets the last tenth of the lease's length to stop. */
+    /** The lease is declared lost when a tenth of its duration remains, which gives the holder time to stop. */
     private static final int GRACE_DIVISOR = 10;
 
     private static final String GONE = " was taken over by another process, or lost in a failover of the lock store";

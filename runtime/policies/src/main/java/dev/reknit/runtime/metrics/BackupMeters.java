@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
  * @hidden Internal; not part of the API.
  */
 public final class BackupMeters {
-    /** The registry holds the set only weakly. */
+    /** Keeps the meters reachable, because the registry holds the set only weakly. */
     private final MeterSet set;
 
     private final Counter written;

@@ -70,7 +70,7 @@ public final class BreakerMeters {
                 : name.substring(0, gap) + Character.toUpperCase(name.charAt(gap + 1)) + name.substring(gap + 2);
     }
 
-    /** Counts attempts that did not fail. */
+    /** Returns the counter of attempts that did not fail. */
     public Counter succeeded() {
         return succeeded;
     }

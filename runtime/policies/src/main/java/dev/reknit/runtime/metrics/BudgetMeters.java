@@ -6,7 +6,7 @@ package dev.reknit.runtime.metrics;
  * @hidden Internal; not part of the API.
  */
 public final class BudgetMeters {
-    /** The registry holds the set only weakly. */
+    /** Keeps the meters reachable, because the registry holds the set only weakly. */
     private final MeterSet set;
 
     private final Counter granted;

@@ -15,10 +15,10 @@ public final class BulkheadMeters {
     private final Histogram waitingDuration;
 
     /**
-     * The meters of a method.
+     * Creates the meters of a method.
      *
-     * @param running how many attempts run
-     * @param waiting how many wait
+     * @param running supplies the number of running attempts
+     * @param waiting supplies the number of queued attempts
      */
     public BulkheadMeters(MeterSet set, LongSupplier running, LongSupplier waiting) {
         this.set = set;
@@ -30,7 +30,7 @@ public final class BulkheadMeters {
         set.gauge(Catalogue.BULKHEAD_WAITING, waiting);
     }
 
-    /** Counts attempts that had a permit. */
+    /** Returns the counter of attempts that obtained a permit. */
     public Counter accepted() {
         return accepted;
     }

@@ -6,7 +6,7 @@ package dev.reknit.runtime.metrics;
  * @hidden Internal; not part of the API.
  */
 public final class EventCount {
-    /** The registry holds the set only weakly. */
+    /** Keeps the meter reachable, because the registry holds the set only weakly. */
     private final MeterSet set;
 
     private final Counter counter;

@@ -18,9 +18,9 @@ public final class InvocationMeters {
     private final MeterSet set;
 
     /**
-     * The meters of a method.
+     * Creates the meters of a method.
      *
-     * @param fallback whether it has one
+     * @param fallback whether the method has a fallback
      */
     public InvocationMeters(MeterSet set, boolean fallback) {
         this.set = set;
@@ -31,7 +31,7 @@ public final class InvocationMeters {
         answerFailed = fallback ? set.counter(CALLS, THROWN, "applied") : thrown;
     }
 
-    /** Counts calls that return without a fallback. */
+    /** Returns the counter of calls that returned without a fallback. */
     public Counter returned() {
         return returned;
     }

@@ -16,7 +16,10 @@ public final class Meter {
     private final Id id;
     private final Map<String, String> tags;
 
-    /** Weak, so that a meter does not keep a class from being unloaded. */
+    /**
+     * The instruments that supply the values. They are held weakly, so that a meter does not keep a class from being
+     * unloaded.
+     */
     private final List<WeakReference<Instrument>> instruments = new CopyOnWriteArrayList<>();
 
     Meter(Id id) {

@@ -47,7 +47,7 @@ public final class MeterSet {
     private volatile @Nullable Sampling sampling;
     private volatile boolean shown;
 
-    // Set before the set is shared, and only for a method.
+    // The clock used to record outages. It is set before the set is shared, and only if the subject is a method.
     private @Nullable LongSupplier outageClock;
     private long watchedSinceNanos;
 
@@ -237,7 +237,7 @@ public final class MeterSet {
         return subject;
     }
 
-    /** Returns the sum of the meters of a type that have a value in one tag. */
+    /** Returns the sum of the meters of the given type whose given tag has the given value. */
     public long total(MeterType type, String tag, String value) {
         int index = type.tags().indexOf(tag);
         long[] sum = {0};

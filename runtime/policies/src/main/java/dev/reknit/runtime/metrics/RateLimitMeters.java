@@ -15,7 +15,7 @@ public final class RateLimitMeters {
         rejected = set.counter(Catalogue.RATE_LIMIT_CALLS, "rejected");
     }
 
-    /** Counts attempts that passed. */
+    /** Returns the counter of permitted attempts. */
     public Counter permitted() {
         return permitted;
     }

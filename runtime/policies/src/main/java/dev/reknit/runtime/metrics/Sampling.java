@@ -27,7 +27,10 @@ public final class Sampling {
      */
     private int mask;
 
-    /** When the window began, and how many were picked since; guarded by this. */
+    /**
+     * The start time of the current window, and the number of calls selected since then. Guarded by this object's
+     * monitor.
+     */
     private long since;
 
     private int picked;

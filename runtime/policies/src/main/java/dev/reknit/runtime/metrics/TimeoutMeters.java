@@ -19,7 +19,7 @@ public final class TimeoutMeters {
         duration = set.histogram(Catalogue.TIMEOUT_DURATION);
     }
 
-    /** Counts attempts that ended in time. */
+    /** Returns the counter of attempts that ended in time. */
     public Counter inTime() {
         return inTime;
     }

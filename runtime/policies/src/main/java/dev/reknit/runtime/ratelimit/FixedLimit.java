@@ -110,7 +110,7 @@ final class FixedLimit implements Limit {
 
         final long begin;
 
-        /** Its length; 0 for the initial placeholder, which has ended. */
+        /** The length of this window; 0 for the initial placeholder window, which counts as already ended. */
         final long nanos;
 
         /** The permits taken before this object was created: in total, and since {@link #begin}. */

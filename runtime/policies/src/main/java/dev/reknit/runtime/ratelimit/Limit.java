@@ -20,7 +20,10 @@ interface Limit {
         return take(1, clock);
     }
 
-    /** Like {@link #take(Clock)}, but takes several permits or none. A number above the limit counts as the limit. */
+    /**
+     * Like {@link #take(Clock)}, but takes all of the given permits or none. A request for more permits than the limit
+     * allows takes the maximum allowed.
+     */
     long take(int permits, Clock clock);
 
     /** Applies other settings of the same type; earlier calls still count. Must not be called concurrently. */

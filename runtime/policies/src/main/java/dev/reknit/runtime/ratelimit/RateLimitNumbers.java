@@ -14,7 +14,7 @@ import java.util.List;
  */
 public record RateLimitNumbers(
         int value, long window, ChronoUnit windowUnit, long minSpacing, ChronoUnit minSpacingUnit, RateLimitType type) {
-    /** Longer windows are useless, and differences of such times could overflow. */
+    /** The maximum window length, 100 years. Longer windows are useless, and could make time differences overflow. */
     static final long LONGEST_NANOS = Nanos.of(36_525, ChronoUnit.DAYS);
 
     /** The values that {@code permitsParameter} may have. */
@@ -34,7 +34,7 @@ public record RateLimitNumbers(
                 limit.type());
     }
 
-    /** Every number that is out of range; empty if all are allowed. */
+    /** Returns a violation for each attribute that is out of range. */
     public List<Violation> violations() {
         List<Violation> found = new ArrayList<>();
         long most = mostPermits();

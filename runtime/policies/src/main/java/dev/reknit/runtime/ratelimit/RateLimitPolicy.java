@@ -78,7 +78,10 @@ final class RateLimitPolicy implements Policy {
         bean.show(state);
     }
 
-    /** Each case has its own class, so that a call site compiles only the one that it uses. */
+    /**
+     * Returns the admission for the fast path. Each configuration has its own admission class, so that the JIT compiles
+     * only the code that a call site uses.
+     */
     @Override
     public Admission admission() {
         if (shared || !weight.isConstant()) {
@@ -136,7 +139,7 @@ final class RateLimitPolicy implements Policy {
         return request;
     }
 
-    /** Requests a permit from the back end. The result is empty if that is down. */
+    /** Requests a permit from the back end. The result is empty if the back end is down. */
     CompletableFuture<Optional<RateLimitStore.Reservation>> reserve(Run run, long waitLimitNanos) {
         RateLimitSettings now = state.settings();
         RateLimitStore.PermitRequest request = new RateLimitStore.PermitRequest(
@@ -265,7 +268,7 @@ final class RateLimitPolicy implements Policy {
         }
     }
 
-    /** For calls that may wait, or take several permits. */
+    /** The admission for calls that may wait or that take several permits. */
     private record Waiting(RateLimitPolicy policy, int permits) implements Consuming {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {

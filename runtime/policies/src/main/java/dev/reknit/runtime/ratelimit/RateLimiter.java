@@ -92,7 +92,10 @@ public final class RateLimiter implements RateLimitState {
         return pause > 0 ? pause : limit.take(permits, clock);
     }
 
-    /** Gives out no permit for a time, unless a longer pause is under way. Returns false if this limiter is retired. */
+    /**
+     * Suspends the granting of permits for the given time, unless a longer pause is already in effect. Returns false if
+     * this limiter is retired.
+     */
     synchronized boolean pause(long nanos) {
         if (!retiring && nanos > pauseLeftNanos()) {
             pausedUntilNanos = clock.nanoTime() + nanos;

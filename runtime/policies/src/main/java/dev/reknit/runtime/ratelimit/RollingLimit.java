@@ -19,7 +19,10 @@ import java.util.Arrays;
 final class RollingLimit implements Limit {
     private volatile Ring current;
 
-    /** The size of the ring, if the limit is not lower. It doubles when more calls than that fall into one window. */
+    /**
+     * The size of the ring, unless the limit is lower. The capacity doubles when more calls than it can hold fall into
+     * one window.
+     */
     private int capacity;
 
     /**
@@ -123,7 +126,10 @@ final class RollingLimit implements Limit {
     }
 
     private static final class Ring {
-        /** Replaces the oldest time while the ring is being replaced, so that no call can take that turn. */
+        /**
+         * The marker that replaces the oldest time while the ring is being replaced, so that no call can take that
+         * turn.
+         */
         static final long SEALED = 1L << 62;
 
         private static final VarHandle WORD = MethodHandles.arrayElementVarHandle(long[].class);

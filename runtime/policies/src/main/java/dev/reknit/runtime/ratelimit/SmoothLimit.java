@@ -27,7 +27,7 @@ final class SmoothLimit implements Limit {
                 Thread.onSpinWait();
                 continue;
             }
-            // Read after the state, so that no time in the state is based on a later reading.
+            // Read the clock after the state, so that no time in the state is based on a later clock reading.
             long now = clock.nanoTime();
             long missing = Math.max(0, full - now);
             if (missing > bucket.fillNanos) {
@@ -69,7 +69,10 @@ final class SmoothLimit implements Limit {
     }
 
     private static final class Bucket {
-        /** Replaces the time while the bucket is being replaced, so that no call can take a permit. */
+        /**
+         * The marker that replaces the stored time while the bucket is being replaced, so that no call can take a
+         * permit.
+         */
         static final long SEALED = 1L << 62;
 
         /** The interval between permits. */

@@ -17,9 +17,10 @@ record Weight(int permits, int parameter) {
     private static final Set<Class<?>> NUMBERS = Set.of(int.class, long.class, Integer.class, Long.class);
 
     /**
-     * Reads an annotation.
+     * Reads the weight from an annotation.
      *
-     * @throws IllegalArgumentException if the method has no such parameter, or its type gives no weight
+     * @throws IllegalArgumentException if the method has no parameter at the configured index, or no weight can be
+     *     derived from the parameter's type
      */
     static Weight of(RateLimit limit, Guarded method) {
         Class<?>[] types = method.method().getParameterTypes();

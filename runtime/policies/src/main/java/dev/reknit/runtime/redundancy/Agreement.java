@@ -49,7 +49,7 @@ record Agreement(@Nullable OwnerMethod method, double tolerance, BiPredicate<Obj
             return a.keySet().equals(b.keySet())
                     && a.keySet().stream().allMatch(key -> areNear(a.get(key), b.get(key)));
         }
-        // Bytes are data, not measurements.
+        // The tolerance does not apply to byte arrays, because they hold raw data rather than measurements.
         return one.getClass().isArray()
                 && other.getClass().isArray()
                 && !(one instanceof byte[])

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** A member that one call tries. Thread-safe. */
+/** A pool member that was chosen for one attempt of a call. Thread-safe. */
 final class Choice {
     private final Roster roster;
     private final int index;

@@ -57,7 +57,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
 
     private boolean over;
 
-    /** A decision. */
+    /** A decision: a step that never runs concurrently with another step of the same call. */
     interface Step {
         void run() throws Throwable;
     }
@@ -365,7 +365,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         private volatile boolean left;
         private volatile @Nullable CompletionStage<?> stage;
 
-        /** Whether its outcome is known, or of no interest any more. Used in decisions only. */
+        /** Whether the outcome of this attempt is known or no longer needed. Accessed only within decisions. */
         private boolean settled;
 
         Attempt(Choice choice) {

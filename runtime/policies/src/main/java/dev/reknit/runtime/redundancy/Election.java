@@ -37,7 +37,7 @@ final class Election {
     /** Whether a majority has become impossible, and the remaining votes are awaited only for the report. */
     private boolean hopeless;
 
-    /** Null unless instances have state; completes when the next call may begin. */
+    /** The future that completes when the next call may begin; null unless the instances are stateful. */
     private @Nullable CompletableFuture<@Nullable Void> done;
 
     /** The instances that have agreed with the majority. */
@@ -172,7 +172,7 @@ final class Election {
         voters.forEach(call::begin);
     }
 
-    /** An instance has answered, failed or taken too long. */
+    /** Handles an instance that has answered, failed or timed out. */
     void ended(Choice choice, @Nullable Object value, @Nullable FailedAttempt failed) throws Throwable {
         Ballot votes = ballot;
         if (votes == null) {

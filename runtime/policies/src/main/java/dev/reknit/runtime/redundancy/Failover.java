@@ -174,7 +174,8 @@ final class Failover {
                     .choose(all.instances(), excluded(), all.down(), selector::pick, selector.now());
             health().reportPanic(all);
             if (!plan.failsBack()) {
-                // Moves the primary now, because its ejection may be over by the next call.
+                // Update the rotation now to switch the primary, because the ejection of the old primary may be over by
+                // the next call.
                 var unused = group.rotation(plan, all, given());
             }
             Choice choice = index < 0 ? null : tries(index);

@@ -39,7 +39,11 @@ record FailoverRule(FailureMatcher matcher) {
                 && (attempt.verdict().isAnswer() || !leadsOn(classification, attempt.failure(), false));
     }
 
-    /** Returns whether an exception may be a business answer: checked, declared, and not singled out by failOn. */
+    /**
+     * Returns whether an exception may be a regular business outcome. It must be a checked exception that the method
+     * declares specifically, and must not come from the transport or be declared as a {@code java.sql} type. In
+     * addition, {@code failOn} must list {@code Exception} in general.
+     */
     boolean mayBeAnswer(Method method, Throwable failure) {
         return !(failure instanceof RuntimeException)
                 && !isOfTransport(failure)
@@ -65,7 +69,7 @@ record FailoverRule(FailureMatcher matcher) {
                 || failure instanceof SocketException;
     }
 
-    /** Whether a failure is part of stopping this thread. */
+    /** Returns whether a failure is an interrupt, or occurred while the waiting caller's thread is interrupted. */
     static boolean stops(Throwable failure, boolean callerWaits) {
         return failure instanceof InterruptedException
                 || (callerWaits && Thread.currentThread().isInterrupted());

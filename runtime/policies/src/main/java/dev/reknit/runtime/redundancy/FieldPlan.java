@@ -63,7 +63,7 @@ final class FieldPlan {
     private final Environment environment;
     private final Map<Method, PooledMethod> paths = new HashMap<>();
 
-    /** Null for the replicas of a class, which the durable module calls. */
+    /** The guarded field; null if this plan is for the replicas of a class, which the durable module calls. */
     private final @Nullable GuardedField field;
 
     /** The configuration version for which this plan is valid. */
@@ -264,7 +264,10 @@ final class FieldPlan {
         return lendsResources;
     }
 
-    /** Reports a result whose declared type hides that it does its work later. */
+    /**
+     * Warns if a method that is declared to return {@code Object} has returned a result whose deferred work is not
+     * guarded.
+     */
     void look(Method method, @Nullable Object result) {
         if (method.getReturnType() == Object.class && field != null) {
             field.look(result);
@@ -361,7 +364,10 @@ final class FieldPlan {
         return delayNanos;
     }
 
-    /** Returns whether only the strategy matters while all instances are healthy. */
+    /**
+     * Returns whether, while all instances are healthy, a call depends on the strategy alone: no result test, weights,
+     * outlier detection or slow start is configured.
+     */
     private boolean isPlain() {
         return accept == null && weight == null && outliers == null && slowStartNanos == 0;
     }

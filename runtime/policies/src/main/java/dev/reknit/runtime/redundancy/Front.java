@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The proxy in a redundant field. Its subclasses are generated, one for each field, and implement the field's interface: a
- * call asks {@link #first} for an instance, and calls it directly. So calls that succeed allocate nothing. Everything
- * else is the group's.
+ * call asks {@link #first} for an instance, and calls it directly. Successful calls therefore allocate nothing.
+ * All other cases are delegated to the group.
  *
  * <pre>{@code
  * long get(long key) {
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     }
  *     long result;
  *     try {
- *         result = ((Store) reknit$instance(slot)).get(key);    // an object then passes reknit$check
+ *         result = ((Store) reknit$instance(slot)).get(key);    // object results go to reknit$check
  *     } catch (Throwable failure) {
  *         return (Long) failed(slot, failure, 3, new Object[] {key});
  *     }
@@ -53,7 +53,8 @@ public abstract class Front {
     }
 
     /**
-     * Begins the attempt, and returns the member in a slot. The prefix avoids a clash with a method of the interface.
+     * Begins the attempt, and returns the member in the given slot. The prefix of this method's name avoids a clash
+     * with a method of the interface.
      */
     protected final Object reknit$instance(Object slot) {
         FirstAttempts marked = marks(slot);

@@ -32,7 +32,10 @@ final class Group implements InvocationHandler {
 
     private @Nullable Lockstep lockstep;
 
-    /** Not volatile: it is immutable, and each call checks that it is valid. */
+    /**
+     * The cached rotation. The field need not be volatile, because a rotation is immutable and each call checks that it
+     * is still valid.
+     */
     private @Nullable Rotation rotation;
 
     Group(RedundantField field, @Nullable Object owner) {
@@ -246,7 +249,7 @@ final class Group implements InvocationHandler {
             given = members != null
                     ? members
                     : all; // Reuse the instances already read, because the source may be a stream, which cannot be read
-                           // again.
+            // again.
         }
     }
 

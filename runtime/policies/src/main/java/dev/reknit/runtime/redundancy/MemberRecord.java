@@ -76,7 +76,7 @@ final class MemberRecord {
     /** Whether a stateful instance is out of date with respect to the other instances. */
     volatile boolean behind;
 
-    /** The calls without a majority that the instance still has to execute to catch up. */
+    /** The calls that ended without a majority and that the instance must still execute to catch up. */
     final Queue<CapturedContext.Task> missed = new ConcurrentLinkedQueue<>();
 
     MemberRecord(Object instance, MemberId id, @Nullable DiscoveredMember discovered, long since) {

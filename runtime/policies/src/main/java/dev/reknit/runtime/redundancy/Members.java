@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An instance is created once for each name, which is also its id in the pool. If that fails, the name is left out
  * until the next refresh. An {@link AutoCloseable} instance is closed when its name has left the list and its calls
- * have ended. It gets 30 more seconds if it returns closeable results, such as connections, or if no pool has used it.
+ * have ended. Closing is delayed by 30 seconds if the instance returns closeable results, such as connections, or if
+ * no pool has used it.
  *
  * <p>Calls wait only for the first list. It is refreshed in the background, every ten seconds by default, and up to
  * once a second while members fail. If it cannot be read, or is empty, the known instances stay. Thread-safe.

@@ -45,7 +45,7 @@ final class OutlierDetector {
     /** Changes whenever a {@link Snapshot} becomes invalid. Written under the lock. */
     private volatile int version;
 
-    /** By identity. Guarded by this. */
+    /** The records of the instances that have failed, keyed by instance identity. Guarded by this. */
     private final Map<Object, Entry> entries = new IdentityHashMap<>();
 
     /**
@@ -169,7 +169,9 @@ final class OutlierDetector {
         return new Snapshot(fit, trials, valid);
     }
 
-    /** Takes the trial of an instance; returns false if the snapshot that offered it is outdated. */
+    /**
+     * Claims the trial call of an ejected instance. Returns false if the snapshot that offered the trial is outdated.
+     */
     synchronized boolean claim(Object[] group, int index, int snapshotVersion, long now) {
         if (version != snapshotVersion) {
             return false;

@@ -24,7 +24,7 @@ final class PhiDetector {
     private long last;
     private boolean heard;
 
-    /** Whether the time since the last heartbeat is unrepresentative, and must not be learned. */
+    /** Whether the time since the last heartbeat is unrepresentative, and must not affect the mean and variance. */
     private boolean unusual;
 
     /**

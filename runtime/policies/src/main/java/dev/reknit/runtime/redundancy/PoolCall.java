@@ -84,7 +84,7 @@ final class PoolCall implements PooledMethod.Call, Layer {
                     path.asynchronous() && result instanceof CompletableFuture<?> done ? done.join() : result,
                     null);
         } catch (Throwable broken) {
-            return false; // The layer runs the test again, and fails the call.
+            return false; // The layer will test the result again, and then fail the call.
         }
         if (rejection == null) {
             choice.ended();

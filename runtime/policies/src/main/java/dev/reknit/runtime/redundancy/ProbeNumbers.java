@@ -15,7 +15,7 @@ public record ProbeNumbers(long interval, long timeout, int rise, int fall, doub
         return new ProbeNumbers(probe.interval(), probe.timeout(), probe.rise(), probe.fall(), probe.phi());
     }
 
-    /** Every number that is out of range; empty if all are allowed. */
+    /** Returns a violation for each attribute that is out of range. */
     public List<Violation> violations() {
         List<Violation> found = new ArrayList<>();
         atLeastOne("interval", interval, found);

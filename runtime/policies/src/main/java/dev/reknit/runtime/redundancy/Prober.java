@@ -101,7 +101,7 @@ final class Prober {
         }
     }
 
-    /** Keeps calls away from the members of a new roster that were never probed. */
+    /** Marks the newly joined members of a roster as starting, so that calls avoid them until a probe succeeds. */
     void hold(FieldPlan plan, Roster all) {
         if (plan.probe() != null && !stopped) {
             all.records().stream().filter(each -> !each.listed).forEach(each -> each.starting = true);

@@ -379,7 +379,7 @@ final class ProxyWriter {
         }
     }
 
-    /** The constants of the class file; each once. */
+    /** The constant pool of the class file, which holds each constant only once. */
     private static final class ConstantPool {
         private final Map<List<Object>, Integer> indices = new LinkedHashMap<>();
 

@@ -102,7 +102,10 @@ final class RecoveryBlock implements Policy {
         return alternates;
     }
 
-    /** Classifies the outcome of an attempt; returns null for a good result. An exception of the test is a failure. */
+    /**
+     * Classifies the outcome of an attempt; returns null for a good result. An exception thrown by the acceptance test
+     * counts as a failure of the attempt.
+     */
     @Nullable
     FailedAttempt assess(Run run, String attempted) {
         Throwable thrown = run.failure();

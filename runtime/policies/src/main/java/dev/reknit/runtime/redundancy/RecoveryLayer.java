@@ -73,7 +73,7 @@ final class RecoveryLayer implements Layer {
         return null;
     }
 
-    /** The thread was interrupted before the alternate could be called. */
+    /** Ends the call as failed, because the thread was interrupted before the alternate could be called. */
     @Override
     public void interrupted() {
         Throwable last = run.failure();

@@ -39,9 +39,9 @@ public final class RedundantField {
     }
 
     /**
-     * Creates the constant. The initializer of a woven class calls this, so all work is deferred.
+     * Creates the constant. The initializer of a woven class calls this method, so all work is deferred.
      *
-     * @param lookup the woven class and its rights
+     * @param lookup a lookup with the access rights of the woven class
      * @param fieldName the name of the field
      */
     public static RedundantField of(MethodHandles.Lookup lookup, String fieldName) {
@@ -77,7 +77,7 @@ public final class RedundantField {
             try {
                 return known.create(group);
             } catch (Throwable impossible) {
-                // A JDK proxy does the same, only slower.
+                // Fall back to a JDK proxy, which behaves the same but is slower.
             }
         }
         return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, group);

@@ -41,7 +41,7 @@ public record RedundantNumbers(
                 redundant.tolerance());
     }
 
-    /** Every number that is out of range; empty if all are allowed. */
+    /** Returns a violation for each attribute that is out of range. */
     public List<Violation> violations() {
         List<Violation> found = new ArrayList<>();
         require(ejectAfter >= 0, "ejectAfter", ejectAfter, "0 (never) or more", found);

@@ -47,7 +47,7 @@ public final class ReplicaPool {
         return () -> new ReplicaPool(field, names);
     }
 
-    /** The class, for events. */
+    /** Returns the site that identifies the replicated class in events. */
     public Site site() {
         return plan.site();
     }
@@ -99,12 +99,12 @@ public final class ReplicaPool {
             return failover.target().consumes();
         }
 
-        /** Whether a failure leads to the next replica. */
+        /** Returns whether a failure causes a failover to the next replica. */
         public boolean leadsOn(Throwable failure) {
             return plan.rule().leadsOn(Classification.DEFAULT, failure, true);
         }
 
-        /** Whether a failure is part of stopping this thread. */
+        /** Returns whether a failure is an interrupt, or occurred while the current thread is interrupted. */
         public boolean stops(Throwable failure) {
             return FailoverRule.stops(failure, true);
         }
@@ -142,7 +142,7 @@ public final class ReplicaPool {
             ballot.add(new Vote(failover.choice(replica), 1, result, failure));
         }
 
-        /** The replicas whose votes are those of the majority; none if there is no majority. */
+        /** Returns the replicas that voted with the majority; empty if there is no majority. */
         public BitSet majority() throws Throwable {
             BitSet replicas = new BitSet();
             Vote best = ballot.majority();

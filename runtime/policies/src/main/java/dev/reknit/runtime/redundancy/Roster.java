@@ -29,11 +29,11 @@ final class Roster {
     }
 
     /**
-     * Creates a roster. Instances that the previous one has keep their records, and so their ids.
+     * Creates a roster. Instances that were in the previous roster keep their records, and therefore their ids.
      *
-     * @param instances each once
-     * @param listing where they come from; null unless that is {@link Members}
-     * @param before null for the first roster
+     * @param instances the instances, without duplicates
+     * @param listing the list that supplied the instances; null unless the source is {@link Members}
+     * @param before the previous roster; null for the first roster
      */
     static Roster of(
             Object[] instances,

@@ -21,7 +21,7 @@ final class Rotation {
     private final boolean fixed;
     private final int configuration = GuardedField.configurationVersion();
 
-    /** Whether a call has nothing to claim, count or time. */
+    /** Whether a call can use any slot directly, without claiming a trial, updating a count, or reading the clock. */
     private final boolean simple;
 
     /**
@@ -52,7 +52,7 @@ final class Rotation {
         this.fixed = fixed;
         ejections = health.ejections();
         strategy = plan.strategy();
-        // Read first, so that a concurrent change invalidates the result.
+        // Read the version first, so that a concurrent change invalidates this rotation.
         version = ejections.version();
         long now = plan.environment().clock().nanoTime();
         OutlierDetector.Snapshot snapshot =

@@ -54,7 +54,7 @@ record Selector(
         };
     }
 
-    /** Returns whether only backups are left, which then share the calls equally. */
+    /** Returns whether all candidates have a weight of 0. Such backup instances then share the calls equally. */
     private boolean isWeightless(int[] candidates) {
         for (int each : candidates) {
             if (weight(each) > 0) {

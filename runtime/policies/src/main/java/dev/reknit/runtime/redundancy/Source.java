@@ -126,7 +126,7 @@ final class Source {
         Object given;
         try {
             given = field != null ? field.get(owner) : read.from(owner);
-            // The usual classes first, since a failed test for an interface is slow.
+            // Test the common classes first, because a failed instanceof test against an interface is slow.
             if (given != null
                     && (given instanceof Members || given instanceof Object[] || InstanceReader.isIndexed(given))) {
                 return given;

@@ -52,7 +52,9 @@ public final class AttemptMark {
         this.shared = true;
     }
 
-    /** Returns whether the process has a method that sets marks. Until then, successful calls skip them. */
+    /**
+     * Returns whether any method in this process sets marks. Until one does, successful calls do not maintain marks.
+     */
     public static boolean isUsed() {
         return used;
     }

@@ -11,7 +11,10 @@ public final class FirstAttempts {
     private final String name;
     private final Effect effect;
 
-    /** Not volatile: a lost update only adds an early call. */
+    /**
+     * The number of early calls so far. The field need not be volatile, because a lost update only makes one more call
+     * count as early.
+     */
     private int calls;
 
     /** How the calls of a method affect the calls that enclose them. */

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain AttemptMark#isUsed used}. Pushing and popping allocate nothing unless a mark was shared.
  */
 final class MarkStack {
-    /** Weak, so that a container's threads do not retain the class loader of the runtime. */
+    /**
+     * The stack of each thread. It is held weakly, so that a container's threads do not retain the class loader of the
+     * runtime.
+     */
     private static final ThreadLocal<@Nullable WeakReference<MarkStack>> OF_THREAD = new ThreadLocal<>();
 
     private static final Map<Thread, MarkStack> RETAINED = Collections.synchronizedMap(new WeakHashMap<>());

@@ -38,7 +38,7 @@ public record RetryNumbers(
                 new BudgetNumbers(retry.budgetRatio(), retry.budgetFloor()));
     }
 
-    /** Every number that is out of range; empty if all are allowed. */
+    /** Returns a violation for each attribute that is out of range. */
     public List<Violation> violations() {
         return violations(false);
     }

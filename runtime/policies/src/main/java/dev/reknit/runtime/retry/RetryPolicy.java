@@ -167,8 +167,8 @@ final class RetryPolicy implements Policy {
     }
 
     /**
-     * Returns false if the failure was caused by a type that is not retried, unless {@code retryOn} lists exactly that
-     * type.
+     * Returns false if the failure was caused by the given exception type, which is normally not retried, unless
+     * {@code retryOn} lists exactly that type.
      */
     private boolean mayHelp(Throwable failure, Class<? extends Throwable> kind) {
         return !FailureMatcher.isCausedBy(failure, kind) || matcher.lists(kind);

@@ -30,7 +30,7 @@ public final class AttemptThreads {
     private final Share share;
     private final Class<? extends Executor> executorType;
 
-    /** The abandoned attempts of one owner that are still running. */
+    /** Counts and limits the abandoned attempts of one method or pool member that are still running. */
     public static final class Share {
         private final int limit = WorkerPool.most();
         private final AtomicInteger abandoned = new AtomicInteger();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * compared, and a call that finds its state replaced waits until the interrupt has been delivered.
  */
 final class TimeoutWatchdog implements Watch {
-    /** Deadlines are counted from here, so that 62 bits hold them. */
+    /** The origin from which deadlines are measured, so that they fit into 62 bits. */
     private static final long ORIGIN = System.nanoTime();
 
     /** The wake-up time while the thread is scanning the frames. */

@@ -186,7 +186,10 @@ public final class WorkerPool {
         return threads;
     }
 
-    /** Called without the lock, because the listener may run the application's code. */
+    /**
+     * Reports a shortage of threads, if there is one. Called without the lock, because the listener may run application
+     * code.
+     */
     private void report(int shortage) {
         if (shortage != NOTHING) {
             exhausted.accept(shortage);
@@ -211,7 +214,7 @@ public final class WorkerPool {
         try {
             task.run();
         } catch (Throwable lost) {
-            // Discarded, as documented; the thread continues.
+            // The task's exception is discarded, as documented, and the thread continues.
         }
         return true;
     }

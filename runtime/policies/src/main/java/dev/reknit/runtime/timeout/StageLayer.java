@@ -82,7 +82,7 @@ final class StageLayer implements Layer {
         return PASS;
     }
 
-    /** The caller has cancelled. */
+    /** Records the attempt as ended when the caller cancels it, unless it has already timed out. */
     @Override
     public @Nullable Runnable abandoned() {
         if (!late) {

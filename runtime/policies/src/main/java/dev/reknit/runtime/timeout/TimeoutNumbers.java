@@ -15,7 +15,7 @@ public record TimeoutNumbers(long value, ChronoUnit unit) {
         return new TimeoutNumbers(timeout.value(), timeout.unit());
     }
 
-    /** Every number that is out of range; empty if all are allowed. */
+    /** Returns a violation for each attribute that is out of range. */
     public List<Violation> violations() {
         return value >= 0 ? List.of() : List.of(new Violation("value", String.valueOf(value), "0 (no limit) or more"));
     }

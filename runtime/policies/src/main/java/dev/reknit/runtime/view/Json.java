@@ -62,7 +62,7 @@ public final class Json {
         return values;
     }
 
-    /** JSON has no form for NaN and the infinities. */
+    /** Returns whether a value is a finite number. JSON cannot represent NaN or infinity. */
     private static boolean isNumber(Object value) {
         return value instanceof Number number && Double.isFinite(number.doubleValue());
     }

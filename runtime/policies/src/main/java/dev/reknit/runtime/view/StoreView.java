@@ -3,14 +3,14 @@ package dev.reknit.runtime.view;
 import java.util.List;
 
 /**
- * A store with durable objects.
+ * A snapshot of a store with durable objects.
  *
- * @param where its location
- * @param ended whether it has failed, and rejects writes
- * @param objects that are alive
- * @param unsaved how many calls have changed an object since its last checkpoint
- * @param checkpoints how many were written
- * @param failedCheckpoints how many could not be written
+ * @param where the location of the store
+ * @param ended whether the store has failed and rejects writes
+ * @param objects the live objects
+ * @param unsaved the number of calls that have changed an object since its last checkpoint
+ * @param checkpoints the number of checkpoints written
+ * @param failedCheckpoints the number of checkpoints that could not be written
  * @param longestPauseNanos the longest time that calls had to wait for a checkpoint
  * @param safePosition the position of the last durable journal record
  */

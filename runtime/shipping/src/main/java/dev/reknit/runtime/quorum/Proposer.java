@@ -126,7 +126,10 @@ final class Proposer {
         private final Change change;
         private final List<Value> proposed = new ArrayList<>();
 
-        /** Set once a value has been proposed: only a higher ballot can then ensure that it is not chosen later. */
+        /**
+         * Whether this operation must write even if it changes nothing. Set once a value has been proposed, because
+         * only a higher ballot can then ensure that the value is not chosen later.
+         */
         private boolean mustWrite;
 
         private long round;

@@ -31,7 +31,7 @@ final class Backlog {
         }
     }
 
-    /** Notes that a shipment is about to take all durable records. */
+    /** Records that a shipment of all currently durable records is about to begin. */
     void depart() {
         long since = waitingSince.get();
         underWaySince = Math.min(underWaySince, since);

@@ -104,7 +104,10 @@ final class BackupShipper {
                 .anyMatch(each -> each.matches(id));
     }
 
-    /** Returns the end of the store's newest complete backup that this run has seen at the site; null if none. */
+    /**
+     * Returns the completion time of the store's newest complete backup that this run has seen at the site; null if
+     * there is none.
+     */
     @Nullable
     Instant newest() {
         return newest;
@@ -152,9 +155,8 @@ final class BackupShipper {
                     .findFirst()
                     .orElse(new CopyAudit.Repository(List.of(), null));
         } finally {
-            checkUnchanged(
-                    now); // Check for changes even on failure, so that a concurrent deletion is not mistaken for
-                          // damage.
+            checkUnchanged(now); // Check for changes even on failure, so that a concurrent deletion is not mistaken for
+            // damage.
         }
         if (!audit.damage().isEmpty()) {
             // Lost files cannot be distinguished from deleted files, so the site keeps all missing files until the

@@ -34,7 +34,7 @@ final class Download {
     private @Nullable Manifest knownIndex;
     private @Nullable Manifest known;
 
-    /** The state to read; empty for the newest. */
+    /** The generation name of the state to read; empty for the newest state. */
     private String generation = "";
 
     /**
@@ -72,7 +72,7 @@ final class Download {
         return cargo;
     }
 
-    /** Reads an earlier state from now on. */
+    /** Selects an earlier state, by its generation name, for all subsequent reads. */
     void choose(String earlier) {
         generation = earlier;
     }

@@ -53,8 +53,8 @@ final class ShippedStore extends ForwardingStore {
     }
 
     /**
-     * If no loss is allowed, a record counts as durable only once the site has it, so that other stores do not depend
-     * on it earlier.
+     * Returns the position of the last durable record. If no loss is allowed, a record counts as durable only once it
+     * has been shipped to the site, so that other stores do not depend on it earlier.
      */
     @Override
     public long durable() {

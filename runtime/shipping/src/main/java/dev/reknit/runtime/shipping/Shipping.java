@@ -60,7 +60,10 @@ final class Shipping implements ShippingListener {
     private volatile boolean closed;
     private volatile boolean isSettled;
 
-    /** Whether a wait has timed out since the last round ended, so that further waits are skipped. */
+    /**
+     * Whether a wait for the site has timed out since the last shipping round ended. While this is set, further waits
+     * are skipped.
+     */
     private volatile boolean hangs;
 
     private Shipping(
@@ -331,7 +334,9 @@ final class Shipping implements ShippingListener {
         }
     }
 
-    /** Catches up for the last time, including backups, and deletes the locally deleted files at the site. */
+    /**
+     * Performs the final shipment, including backups, and removes the files from the site that were deleted locally.
+     */
     void settle() {
         if (catchUp()) {
             chores.stream().map(Worker::round).toList().forEach(each -> await(each, COURTESY_NANOS));

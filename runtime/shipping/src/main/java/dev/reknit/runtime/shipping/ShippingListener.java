@@ -5,12 +5,12 @@ import java.io.IOException;
 /** Observes the work for one site. Called by several threads. */
 @FunctionalInterface
 interface ShippingListener {
-    /** The site has answered. Throws to abandon the work. */
+    /** Called when the site has responded. May throw to abort the work. */
     void progress() throws IOException;
 
-    /** A local file is damaged or missing, and the site keeps its good copy. */
+    /** Called when a local file is damaged or missing, so that the site keeps its intact copy. */
     default void localDamage(String reason) {}
 
-    /** An object at the site is damaged or missing, and is sent again. */
+    /** Called when an object at the site is damaged or missing, and will be sent again. */
     default void siteDamage(String reason) {}
 }

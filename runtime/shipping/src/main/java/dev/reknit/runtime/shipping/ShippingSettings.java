@@ -93,7 +93,10 @@ record ShippingSettings(
         return heartbeat.isZero() ? defaultHeartbeat(site) : heartbeat;
     }
 
-    /** Requests to a server may cost money; those to a folder do not. */
+    /**
+     * Returns the default heartbeat interval. It is longer for a server than for a folder, because requests to a server
+     * may cost money.
+     */
     static Duration defaultHeartbeat(Site site) {
         return Duration.ofSeconds(site instanceof FolderSite ? 2 : 30);
     }

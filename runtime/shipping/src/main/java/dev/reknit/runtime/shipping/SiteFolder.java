@@ -37,7 +37,10 @@ final class SiteFolder implements RemoteFolder {
     private final Map<String, Draft> drafts = new HashMap<>();
     private final Map<String, FutureTask<Boolean>> uploads = new LinkedHashMap<>();
 
-    /** A writer lists the site once, because nobody else changes it. */
+    /**
+     * The cached sizes of the site's objects. A writer lists the site only once, because no other process changes the
+     * site while the writer holds the lock.
+     */
     private @Nullable Map<String, Long> sizes;
 
     SiteFolder(Site site, @Nullable SiteLock lock) {
@@ -52,7 +55,7 @@ final class SiteFolder implements RemoteFolder {
                 if (BackupFile.isStored(each.getKey())) {
                     found.put(each.getKey(), each.getValue());
                 } else if (lock != null && each.getKey().matches("\\d{20}\\.(pack|backup)\\..*\\.tmp")) {
-                    site.delete(each.getKey()); // Left by an interrupted upload.
+                    site.delete(each.getKey()); // This object was left behind by an interrupted upload.
                 }
             }
             sizes = found;

@@ -345,7 +345,8 @@ public final class Standby implements AutoCloseable {
     }
 
     /**
-     * Returns the position up to which the site has a store's log: that of the takeover, or else of the last shipment.
+     * Returns the position up to which the site has a store's log. This is the position of the takeover if there was
+     * one, and otherwise that of the last shipment.
      *
      * @param first the folder of the store at the primary site, which may be in use
      */

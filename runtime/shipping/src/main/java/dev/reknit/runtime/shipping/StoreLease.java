@@ -86,7 +86,7 @@ final class StoreLease implements AutoCloseable {
                 leases.release(name, held);
             }
         } catch (QuorumException unreachable) {
-            // The lease expires by itself.
+            // If the release fails, the lease simply expires.
         }
     }
 }

@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 /**
  * The changes since the previous shipment: files that were created, grew or were deleted.
  *
- * @param position as in a {@link Manifest}, like the time
- * @param appended the new extents of each file, with its size
- * @param payload the bytes of the extents that name the tail itself, which saves small shipments a request
+ * @param position the last journal position; this and {@code millis} have the same meaning as in a {@link Manifest}
+ * @param appended the new extents of each file, with the file's size
+ * @param payload the bytes of the extents that are stored in the tail itself, which saves a request for small shipments
  */
 record Tail(long position, long millis, List<String> deleted, Map<String, ShippedFile> appended, byte[] payload) {
     void applyTo(Map<String, ShippedFile> files) {

@@ -183,7 +183,10 @@ final class Tenure {
                 : folder.toString();
     }
 
-    /** Identifies the running system. A cloned machine has the same host name, path and inode, but its own boot. */
+    /**
+     * Returns an identifier of the current boot of the operating system. A cloned machine has the same host name, path
+     * and inode as the original, but a different boot identifier.
+     */
     static String boot() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
@@ -197,7 +200,7 @@ final class Tenure {
         }
     }
 
-    /** Records for the next heartbeat how far the site has the log. */
+    /** Records the position up to which the log has been shipped, for the next heartbeat. */
     synchronized void shipped(long position, long millis) {
         shippedPosition = position;
         shippedMillis = millis;
@@ -248,10 +251,10 @@ final class Tenure {
     }
 
     /**
-     * Returns whether any takeover includes everything shipped in a term so far.
+     * Returns whether a takeover is guaranteed to include everything shipped in the given term so far.
      *
-     * @return false if the store has to begin another term, because the site was emptied or one of its own earlier
-     *     attempts arrived late
+     * @return false if the store must begin another term, because the site was emptied or one of the store's own
+     *     earlier attempts to begin a term arrived late
      */
     boolean confirm(Term term) throws IOException {
         Term next = terms.readObject(term.token() + 1);

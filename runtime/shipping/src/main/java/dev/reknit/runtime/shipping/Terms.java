@@ -88,7 +88,7 @@ final class Terms {
         return heartbeat == null ? term : heartbeat.term();
     }
 
-    /** Reads the object of the term alone, in one request. */
+    /** Reads a term from its own object in a single request, without falling back to the heartbeat. */
     @Nullable
     Term readObject(long token) throws IOException {
         byte[] bytes = site.read(TERM + token);

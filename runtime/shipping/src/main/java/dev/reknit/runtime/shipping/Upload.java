@@ -84,7 +84,7 @@ final class Upload {
         }
     }
 
-    /** Makes the next index avoid some objects, whose contents are then sent again. */
+    /** Excludes the given lost objects from the next index, so that their contents are sent again. */
     void replace(Set<String> lostObjects) {
         lost.addAll(lostObjects);
         uploaded.values().removeIf(each -> lostObjects.contains(each.object()));
@@ -278,7 +278,7 @@ final class Upload {
         listener.progress();
     }
 
-    /** The extents that a shipment gives one file. Adjacent bytes that are sent become one extent. */
+    /** The planned extents of one file in a shipment. Adjacent bytes that must be sent are merged into one extent. */
     private final class FilePlan {
         private final StoreFiles.Part part;
         private final Bundler bundler;

@@ -128,7 +128,8 @@ final class ArrayMarks {
     }
 
     /**
-     * Notes that the array is passed to unwoven code. Returns whether this is the first time with its current elements.
+     * Records that the array is passed to unwoven code. Returns whether this is the first time that the array is passed
+     * with its current elements.
      */
     boolean letOut(Object array, long epoch) {
         Mark mark = mark(array, epoch, 0);

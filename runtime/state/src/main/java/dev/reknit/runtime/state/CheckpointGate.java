@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     scope.failed(failure);
  *     throw failure;
  * }
- * scope.returning(result);               // of a durable class
+ * scope.returning(result);               // only in a durable class
  * scope.succeeded();
  * return result;
  * }</pre>

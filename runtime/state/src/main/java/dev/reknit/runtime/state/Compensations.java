@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The durable objects that have committed within one scope. A rollback of the scope has to commit them again. */
+/**
+ * The durable objects that have committed within one scope. If the scope is rolled back, these objects must commit
+ * again to make their restored state durable.
+ */
 final class Compensations {
     private Set<RedoListener> committed = Set.of();
 

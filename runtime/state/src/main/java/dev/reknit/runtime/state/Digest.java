@@ -39,8 +39,8 @@ public final class Digest {
     }
 
     /**
-     * Tests the common types first. Most other objects belong to the application, and one test of the class loader
-     * excludes them faster than a series of type tests.
+     * Returns whether an object is of a value type. Tests the common types first. Most other objects belong to the
+     * application, and one test of the class loader excludes them faster than a series of type tests.
      */
     private static boolean isValue(Object value) {
         return value instanceof String
@@ -62,7 +62,10 @@ public final class Digest {
                 || isOfTime(value);
     }
 
-    /** The hash codes of the {@code java.time} classes depend only on their values. */
+    /**
+     * Returns whether an object is a {@code java.time} value. The hash codes of those classes depend only on their
+     * values.
+     */
     private static boolean isOfTime(Object value) {
         return (value instanceof Temporal || value instanceof TemporalAmount)
                 && value.getClass().getName().startsWith("java.time.");

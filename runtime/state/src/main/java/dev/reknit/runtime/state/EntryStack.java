@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entries of an {@link UndoLog}, the newest on top.
  *
- * <p>An entry is references and numbers, and an {@link Undo} that knows what they mean:
+ * <p>An entry consists of references, numbers, and an {@link Undo} that interprets them:
  *
  * <pre>{@code
- * log.begin(2, 1);          // reserves; the only step that can run out of memory
+ * log.begin(2, 1);          // reserves space; the only step that can run out of memory
  * log.put(list);
  * log.put(element);
  * log.put((long) index);
- * log.end(REMOVED);         // from here on the entry counts
+ * log.end(REMOVED);         // the entry is now complete
  * list.superRemove(index);
  * }</pre>
  *

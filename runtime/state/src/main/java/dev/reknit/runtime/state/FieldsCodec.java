@@ -43,7 +43,10 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
             return primitive ? !Objects.equals(now, saved) : now != saved;
         }
 
-        /** A volatile field is not reported, because another thread may have written it. */
+        /**
+         * Returns whether changes of this field are reported. A volatile field is not reported, because another thread
+         * may have written it.
+         */
         boolean isReported() {
             return setter != null && !isVolatile;
         }
