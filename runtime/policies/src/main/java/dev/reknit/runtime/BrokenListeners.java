@@ -17,7 +17,7 @@ final class BrokenListeners implements BiConsumer<Object, Throwable> {
     @Override
     public void accept(Object listener, Throwable failure) {
         if (REPORTED.add(listener.getClass().getName())) {
-            // The log itself may be what is broken, so this does not go through it.
+            // Print directly to stderr, because the broken listener may be the log itself.
             ErrorStream.print(
                     RuntimeCode.LISTENER_FAILED.with(listener.getClass().getName(), failure));
         }

@@ -87,10 +87,10 @@ public final class CallMemory {
     }
 
     /**
-     * Takes over the content that the first attempt has left with this thread. If a policy has rejected that attempt,
-     * any remainder belongs to an earlier call.
+     * Takes over the content that the first attempt has left in this thread's thread local. If a policy rejected that
+     * attempt, any content found there belongs to an earlier call, and is discarded.
      *
-     * @param failure of the attempt; null if it returned
+     * @param failure the failure of the attempt; null if the attempt returned
      */
     void recall(@Nullable Throwable failure) {
         Remainder left = LEFT.get();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns the numbers that correlate the events of one call. Most calls have no event and get no number. A {@link Run}
- * holds its own; this class finds the number for other events on the same thread.
+ * holds its own number; this class finds the number for other events on the same thread.
  */
 final class CallNumbers {
     private static final AtomicLong LATEST = new AtomicLong();

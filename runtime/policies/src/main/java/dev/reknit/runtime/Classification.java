@@ -163,7 +163,9 @@ public final class Classification {
         }
     }
 
-    /** Returns whether any result can be other than an answer. */
+    /**
+     * Returns whether results must be classified, because some may get a verdict other than that of a normal answer.
+     */
     public boolean inspectsResults() {
         return inspectsResults;
     }
@@ -268,10 +270,7 @@ public final class Classification {
         return verdict;
     }
 
-    /**
-     * Returns whether an earlier attempt, which an inner retry has attached as a suppressed exception, may have reached
-     * the callee. Suppressed exceptions that libraries add as diagnostics are ignored.
-     */
+    /** The default value of maxRetryAfter. */
     private boolean wasSentEarlier(@Nullable Object self, List<Throwable> chain) {
         return chain.stream()
                 .flatMap(each -> Arrays.stream(each.getSuppressed()))
@@ -365,7 +364,8 @@ public final class Classification {
     }
 
     /**
-     * Returns the known idempotency of a call. Evidence is required only if the method has an HTTP classifier.
+     * Returns what is known about the idempotency of a call. Evidence of idempotency is required only if the method has
+     * an HTTP classifier.
      *
      * @param outcome the exception or result of an attempt; null if there is none
      */

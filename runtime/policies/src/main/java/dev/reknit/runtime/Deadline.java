@@ -64,7 +64,10 @@ public final class Deadline {
         if (remainingNanos(environment) == Watch.NEVER) {
             return NONE;
         }
-        long now = environment.clock().nanoTime(); // Read first, so that a pause cannot delay the deadline.
+        long now = environment
+                .clock()
+                .nanoTime(); // Read the clock before the remaining time, so that a pause between the two readings
+                             // cannot make the deadline later.
         return new Deadline(environment, now + Math.min(remainingNanos(environment), Watch.LONGEST));
     }
 

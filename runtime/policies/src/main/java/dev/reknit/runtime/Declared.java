@@ -143,7 +143,7 @@ public final class Declared {
     /** Returns the annotation of a type that applies to the method; null if there is none. */
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
         if (addsNoPolicy(type)) {
-            // Private and static methods also inherit such an annotation from their class.
+            // An annotation that adds no policy is inherited from the class even by private and static methods.
             A found = code != null && code.isAnnotationPresent(type) ? code.getAnnotation(type) : sought(type);
             return found != null ? found : MetaAnnotations.by(owner, type);
         }
@@ -277,7 +277,9 @@ public final class Declared {
         return places;
     }
 
-    /** Adds the method of a supertype that this one implements, and then the supertype. */
+    /**
+     * Adds the supertype's method that this method implements, and then the supertype itself, to the places to search.
+     */
     private void addPlaces(Class<?> above, List<AnnotatedElement> places) {
         if (!above.getName().startsWith("java.")) {
             Optional<Method> implemented = Supertypes.implemented(method, above);

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the {@link DeferredResult} adapter for a method's result type. Thread-safe. */
 final class DeferredResults {
-    /** By the class loader of the guarded classes. The values are weak too, because they may refer to that loader. */
+    /**
+     * The known adapters, by the class loader of the guarded classes. The values are weak too, because they may refer
+     * to that loader.
+     */
     private static final Map<ClassLoader, WeakReference<List<DeferredResult<?>>>> KNOWN = new WeakHashMap<>();
 
     private DeferredResults() {}

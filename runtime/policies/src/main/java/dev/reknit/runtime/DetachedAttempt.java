@@ -61,8 +61,8 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
             });
             handedOver.set(true);
         } catch (RuntimeException | Error rejected) {
-            // An executor may throw after it has accepted the task. If the task has begun, its outcome counts instead
-            // of the exception.
+            // An executor may throw after it has accepted the task. If the task has already begun, the executor's
+            // exception is ignored and the task's outcome is used.
             if (withdraw()) {
                 throw rejected;
             }
@@ -150,7 +150,8 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
             thread = null;
             boolean ignored = Thread.interrupted();
         }
-        uncount(); // Done before completion, so that a waiting thread never sees a finished attempt still counted.
+        uncount(); // Decrement the count before completing, so that a waiting thread never sees a finished attempt that
+                   // is still counted.
         if (failure == null) {
             complete(value);
         } else {

@@ -8,8 +8,8 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads for attempts that may be abandoned. They have no common limit, because one hung dependency could use it
- * up. Instead, each user of these threads limits its own share.
+ * The threads for attempts that may be abandoned. Their number has no global limit, because one hung dependency could
+ * exhaust that limit. Instead, each user of these threads limits its own share.
  */
 final class DetachedThreads {
     private static final String NAME = "reknit-attempt-";

@@ -102,7 +102,7 @@ public final class Environment {
     private volatile CallTrace.@Nullable Subscription tracing;
     private volatile @Nullable FaultInjection faults;
 
-    /** Shared by all environments. */
+    /** The source of the objects that annotations name by class. Shared by all environments. */
     private static volatile @Nullable InstanceSource instances;
 
     /** Created on first use. */
@@ -175,15 +175,17 @@ public final class Environment {
     }
 
     /**
-     * Returns the environment bound to this thread. A thread inherits the environment of its creator while that is
-     * still bound anywhere. The default is the system environment, or its {@linkplain #standIn replacement}.
+     * Returns the environment bound to this thread. A thread inherits the environment of the thread that created it,
+     * and uses it as long as that environment is bound to any thread. The default is the system environment, or its
+     * {@linkplain #standIn replacement}.
      */
     public static Environment current() {
         if (BOUND.get() == 0) {
             return SYSTEM;
         }
         Environment own = OWN.get();
-        // A pooled thread keeps the environment that it inherited, long after that was unbound.
+        // Check for bindings, because a pooled thread keeps its inherited environment long after the environment was
+        // unbound.
         if (own != null && own.bindings.get() > 0) {
             return own;
         }
@@ -588,7 +590,8 @@ public final class Environment {
                 StackReserve.require();
                 addDefaultListeners();
             } catch (VirtualMachineError noRoom) {
-                // The next event tries again. A logging library whose initialization overflowed would stay broken.
+                // The next event tries again. The stack is checked first, because a logging library whose
+                // initialization overflows the stack stays broken.
             }
         }
         return listeners;

@@ -16,7 +16,7 @@ final class FastPaths {
     private static final Set<Gate> GATES = Collections.newSetFromMap(new WeakHashMap<>());
     private static int closed;
 
-    /** Whether successful calls are counted, so that no gate may be quiet. */
+    /** Whether successful calls are counted. If so, no gate may take the quiet fast path, which skips the counting. */
     private static boolean counting;
 
     private FastPaths() {}
@@ -26,7 +26,7 @@ final class FastPaths {
         return gate;
     }
 
-    /** Lets a gate without settings become quiet, unless an environment is bound or calls are counted. */
+    /** Enables the quiet fast path of a gate without settings, unless an environment is bound or calls are counted. */
     static synchronized void open(Gate gate) {
         if (closed == 0 && !counting) {
             gate.open();

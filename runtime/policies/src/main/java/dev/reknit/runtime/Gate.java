@@ -82,13 +82,19 @@ public final class Gate {
 
     private final StackReserve stack = new StackReserve();
 
-    /** Created by the first {@link #look}. Not volatile: a race only repeats a report. */
+    /**
+     * The check for results with unfinished work, created by the first {@link #look}. Not volatile: a race only repeats
+     * a report.
+     */
     private @Nullable LaterWork laterWork;
 
     /** The ways in the system environment; null until one is needed. */
     private volatile @Nullable WayCache ways;
 
-    /** Null unless a proxy applies the policies for some calls. A gate with a bypass does not cache a fast path. */
+    /**
+     * The bypass; null unless a proxy applies the policies for some calls. A gate with a bypass does not cache a fast
+     * path.
+     */
     private volatile @Nullable Bypass bypass;
 
     private Gate(GuardTarget target, int slots, boolean quiet) {
@@ -378,8 +384,8 @@ public final class Gate {
     }
 
     /**
-     * Checks a result whose declared type does not show whether its work is finished. Reports once if it is not,
-     * because the policies do not guard the remaining work.
+     * Checks a result whose declared type does not show whether its work is finished. Unfinished work is reported once,
+     * because the policies do not guard it.
      */
     public void look(@Nullable Object self, @Nullable Object result) {
         LaterWork known = laterWork;
@@ -482,7 +488,7 @@ public final class Gate {
             if (taken != null && tickets != null) {
                 taken.leave(tickets, self, arguments);
             }
-            // The first test avoids loading a class while the stack is exhausted.
+            // Testing for StackOverflowError first avoids loading the Detour class while the stack is exhausted.
             if (!(failure instanceof StackOverflowError) && failure instanceof Detour) {
                 throw outOfSpace;
             }

@@ -43,7 +43,8 @@ public final class GeneratedClasses {
         return name.startsWith("$Proxy", Math.max(name.lastIndexOf('.'), name.lastIndexOf('/')) + 1);
     }
 
-    // Plain loops, because the weaver calls this while classes are loaded.
+    // Returns whether a name contains {@code $$}, other than as part of Scala's {@code $$anon}. Uses a plain loop,
+    // because the weaver calls this method while classes are being loaded.
     private static boolean hasDoubleDollar(String name) {
         int at = name.indexOf("$$");
         while (at >= 0 && name.startsWith("anon", at + 2)) {

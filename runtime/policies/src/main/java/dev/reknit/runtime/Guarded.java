@@ -53,7 +53,10 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
         return true;
     }
 
-    /** Returns a variant for callers that cannot defer the call. */
+    /**
+     * Returns a variant of this target that has no adapter for deferred results, for callers that cannot defer the
+     * call.
+     */
     default Guarded atOnce() {
         return this;
     }
@@ -113,7 +116,10 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
      */
     Class<?> bean(@Nullable Class<?> type);
 
-    /** Returns the names of the policies that an override in the receiver class applies instead. */
+    /**
+     * Returns the names of the policies that this target skips, because an overriding method in the receiver class
+     * applies them instead.
+     */
     Set<String> leftToOverrides(@Nullable Class<?> type);
 
     /**

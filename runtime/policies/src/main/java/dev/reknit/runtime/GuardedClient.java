@@ -133,7 +133,7 @@ final class GuardedClient implements InvocationHandler {
         return target.guard == null ? call.make() : target.guard.call(call);
     }
 
-    @SuppressWarnings("ArrayRecordComponent") // A call is never compared.
+    @SuppressWarnings("ArrayRecordComponent") // Calls are never compared, so the array component does no harm.
     private record Call(
             Object self,
             Object client,

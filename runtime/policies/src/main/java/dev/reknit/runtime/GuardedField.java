@@ -30,7 +30,7 @@ public final class GuardedField {
      */
     private static volatile int changes;
 
-    /** A disabled pool calls its first member directly. */
+    /** The settings of a disabled pool, which calls its first member directly. */
     private static final Map<String, Object> DISABLED =
             Map.of("maxAttempts", 1, "ejectAfter", 0, "timeout", 0L, "strategy", Strategy.FAILOVER, "rethrow", true);
 

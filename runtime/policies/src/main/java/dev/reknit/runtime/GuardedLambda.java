@@ -100,7 +100,10 @@ final class GuardedLambda implements Guarded, GuardTarget {
         return KEY;
     }
 
-    /** Returns the key. If there is no key, only calls with the same lambda object count as equal. */
+    /**
+     * Returns the key as the only input. If there is no key, returns the lambda instead, so that only calls with the
+     * same lambda object count as equal.
+     */
     @Override
     public @Nullable Object[] inputs(@Nullable Object[] arguments) {
         return new Object[] {arguments[KEY] == null ? arguments[BODY] : arguments[KEY]};

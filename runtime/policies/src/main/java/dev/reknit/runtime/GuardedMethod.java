@@ -174,7 +174,10 @@ public final class GuardedMethod implements Guarded {
         return !blocking && returnsLater();
     }
 
-    /** Returns this method for a caller that waits for the future of each attempt. */
+    /**
+     * Returns a variant of this method that is guarded as blocking code, for a caller that waits for the future of each
+     * attempt.
+     */
     GuardedMethod blocking() {
         return deferred == null && returnsLater() ? new GuardedMethod(lookup, method, null, true) : this;
     }

@@ -220,7 +220,7 @@ public final class GuardedStage extends DependentStage<Object> {
                 return null;
             });
         } catch (Throwable broken) {
-            // Otherwise the failure would be lost, and the caller would wait forever.
+            // Fail the stage. Otherwise the failure would be lost, and the caller would wait forever.
             fail(broken);
         }
     }

@@ -1,6 +1,9 @@
 package dev.reknit.runtime;
 
-/** The only policy of a method that just declares its idempotency. It has a plan so that it marks the enclosing calls. */
+/**
+ * The only policy of a method that declares its idempotency and nothing else. It gives the method a plan, which the
+ * method needs in order to mark the enclosing calls.
+ */
 final class IdempotencyCheck implements Policy {
     @Override
     public String name() {

@@ -21,7 +21,7 @@ final class LazyConfiguration implements Runnable {
     private final Environment environment;
     private volatile @Nullable Configuration configuration;
 
-    // Guarded by this.
+    // The class loaders that were found to have no configuration file. Guarded by this.
     private final Set<ClassLoader> loadersWithoutFile = Collections.newSetFromMap(new WeakHashMap<>());
     private boolean processHasNoSettings;
     private boolean watching;

@@ -31,7 +31,10 @@ public final class MethodStatus {
         meters.watchOutagesSince(knownSince, new NanoTime(environment.clock()));
     }
 
-    /** A record rather than a method reference, whose linking would slow down the first call. */
+    /**
+     * Reads the time of a clock. This is a record rather than a method reference, because linking a method reference
+     * would slow down the first call.
+     */
     private record NanoTime(Clock clock) implements LongSupplier {
         @Override
         public long getAsLong() {

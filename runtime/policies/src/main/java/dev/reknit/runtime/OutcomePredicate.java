@@ -26,7 +26,7 @@ final class OutcomePredicate {
         this.overloads = overloads.toArray(new Overload[0]);
     }
 
-    /** Returns null if the name is empty. */
+    /** Resolves the predicate with the given name; returns null if the name is empty. */
     static @Nullable OutcomePredicate of(Guarded method, String attribute, String name) {
         if (name.isEmpty()) {
             return null;

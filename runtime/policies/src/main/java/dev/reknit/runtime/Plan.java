@@ -123,7 +123,10 @@ final class Plan {
         return name.equals("Retry") || name.equals("Redundant") || name.equals("Fallback");
     }
 
-    /** Returns whether a policy repeats calls, unless a non-idempotent call within them forbids that. */
+    /**
+     * Returns whether the plan has a policy that repeats a call only if no non-idempotent call nested in it forbids the
+     * repetition.
+     */
     boolean encloses() {
         return encloses;
     }

@@ -216,7 +216,7 @@ final class PlanBuilder {
         return factory.create(annotation, context);
     }
 
-    /** Returns null if the configuration disables the annotation. */
+    /** Returns an annotation with the configured values applied; null if the configuration disables the annotation. */
     private <A extends Annotation> @Nullable A asConfigured(A written) {
         return configured == null
                 ? written

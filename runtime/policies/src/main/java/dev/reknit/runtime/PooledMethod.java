@@ -95,7 +95,7 @@ public final class PooledMethod implements Guarded {
         return run.repeats().permits(condition, member, failure);
     }
 
-    /** Returns whether a call of a method lasts beyond its return. */
+    /** Returns whether a method's work continues after the method has returned. */
     public static boolean isAsynchronous(Method method) {
         return returnsStage(method) || DeferredResults.of(method) != null;
     }

@@ -40,8 +40,8 @@ final class Repeats {
     private volatile @Nullable Object member;
 
     /**
-     * Whether the enclosing calls were marked based on an examination of this call. The call's result may correct that
-     * mark.
+     * Whether this call's idempotency was examined before an attempt, to decide whether to mark the enclosing calls.
+     * The call's result may later correct that decision.
      */
     private volatile boolean examined;
 
@@ -110,7 +110,10 @@ final class Repeats {
         return idempotency(callee, null) != Idempotency.IDEMPOTENT;
     }
 
-    /** Continues the latest attempt of a pool on this thread, to start the work of its result. */
+    /**
+     * Continues the latest attempt of a pool on this thread, in order to start the deferred work of the attempt's
+     * result.
+     */
     AttemptMark.Binding continueMemberAttempt() {
         return run.method().isPooled() ? marks.continueAttempt() : AttemptMark.Binding.NONE;
     }
@@ -184,8 +187,9 @@ final class Repeats {
     }
 
     /**
-     * Returns whether a non-idempotent call may be running or pending elsewhere. This check saves a process without
-     * non-idempotent calls from reading class files, unless its first such call may be about to start.
+     * Returns whether a non-idempotent call may be running or pending on another thread. If not, the caller need not
+     * read class files. A process that has made no non-idempotent call thus reads them only if its first such call may
+     * be about to start.
      */
     private static boolean mayHaveWorkElsewhere(GuardedMethod method, @Nullable Object outcome) {
         if (AttemptMark.isUsed()
@@ -255,7 +259,10 @@ final class Repeats {
         return own.with(objects, Repeats::declared);
     }
 
-    /** Returns the object that has the code of the call; null if the guarded method has it. */
+    /**
+     * Returns the object that contains the code of the call, which is a guard's lambda or a pool member; null if the
+     * code is in the guarded method itself.
+     */
     private @Nullable Object target(@Nullable Object callee) {
         return run.method() instanceof GuardedLambda
                 ? Guard.written(Objects.requireNonNull(run.arguments()[GuardedLambda.BODY]))
@@ -267,7 +274,10 @@ final class Repeats {
         return declared == null ? null : declared.value();
     }
 
-    /** Leaves a mark on the enclosing calls only if this call may have been executed, and is not idempotent. */
+    /**
+     * Ends the call. The enclosing calls stay marked as unsafe to repeat only if this call may have been executed and
+     * is not idempotent.
+     */
     void end() {
         marks.end();
         Throwable failure = run.failure();

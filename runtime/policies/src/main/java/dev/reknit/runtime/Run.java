@@ -51,7 +51,7 @@ public final class Run {
     /** Converts the result of an attempt to a stage; null if no conversion is needed. */
     private @Nullable UnaryOperator<@Nullable Object> staging;
 
-    /** Finds the work that continues after a value; null if there is never any. */
+    /** The function that finds the work that continues after an attempt's value; null if no work ever continues. */
     private @Nullable Function<Object, @Nullable CompletableFuture<?>> rests;
 
     /** See {@link #timedFor()}. */
@@ -60,7 +60,7 @@ public final class Run {
     /** The listener that made the call; null if none did. */
     private final @Nullable ListenerFrame causedBy = ListenerFrame.current();
 
-    /** Assigned when the first event needs it. */
+    /** The number that identifies this call in events. Assigned when the first event needs it. */
     private volatile long number;
 
     /** The latest attempt; null unless attempts are published. */
@@ -69,12 +69,15 @@ public final class Run {
     /** Whether the latest attempt is still running. */
     private boolean attempting;
 
-    /** Null unless calls are traced. */
+    /** The spans of this call; null unless calls are traced. */
     private final @Nullable CallTrace trace;
 
     private final Repeats repeats;
 
-    /** Ends the attempt that the woven method makes on the caller's thread. */
+    /**
+     * The binding of the mark of the attempt that the woven method makes on the caller's thread. It is closed when the
+     * attempt ends.
+     */
     private AttemptMark.@Nullable Binding marked;
 
     private final CallMemory memory;
@@ -89,13 +92,13 @@ public final class Run {
     /** The classification of the current outcome; null until it is needed. */
     private @Nullable Verdict verdict;
 
-    /** Null until an attempt returns something that can be closed. */
+    /** The closeable results of this call; null until an attempt returns such a result. */
     private volatile @Nullable OpenResults open;
 
-    /** Whether the outcome is final, so that results which arrive now are late. */
+    /** Whether the outcome is final, so that results that arrive from now on no longer reach the caller. */
     private volatile boolean delivered;
 
-    /** Null unless a bulkhead needs to know when the work of the attempt has ended. */
+    /** The tracker of the attempt's unfinished work; null unless a bulkhead needs to know when that work has ended. */
     private volatile @Nullable UnfinishedWork unfinishedWork;
 
     /** Whether the latest attempt ended before the body ran. */
@@ -354,7 +357,7 @@ public final class Run {
     }
 
     /**
-     * Leaves the results in a failure open, because a fallback receives it.
+     * Leaves the results that a failure carries open, because a fallback receives that failure.
      *
      * @hidden Internal; not part of the API.
      */
@@ -538,7 +541,7 @@ public final class Run {
 
     /** Makes each invocation an attempt with its own mark, on whichever thread. */
     private final class MarkedAttempt implements Invoker {
-        /** Null for the body. */
+        /** The invoker to call; null to call the method's body. */
         private final @Nullable Invoker target;
 
         MarkedAttempt(@Nullable Invoker target) {
@@ -593,9 +596,10 @@ public final class Run {
     }
 
     /**
-     * Returns a copy of a plain future for the policies to cancel, if its value must be closed or a permit must be
-     * released. Cancelling a plain future that nothing listens to does not stop its work, but hides its value and its
-     * completion. Feign's future drops the response in the same way.
+     * Returns a copy of a plain future, so that the policies cancel the copy instead of the original. The copy is
+     * needed if the future's value must be closed, or a permit must be released when the future completes. Cancelling a
+     * plain future that has no dependents does not stop its work, but hides its value and its completion. Cancelling
+     * Feign's future drops the response in the same way.
      */
     private @Nullable Object keepingLateValue(@Nullable Object result) {
         UnfinishedWork work = unfinishedWork;

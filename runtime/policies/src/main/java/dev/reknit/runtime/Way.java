@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The resolved policy chain of one method for one receiver class: its plan, and the admissions as fields that woven
- * code reads. Immutable. A change of the configuration creates new ways, and a running call keeps its own.
+ * code reads. Immutable. A change of the configuration creates new ways, but a running call keeps the way that it
+ * started with.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -78,7 +79,7 @@ public final class Way {
     /** The variant that publishes every attempt. Created on first use; a race only creates it twice. */
     private volatile @Nullable Way ofFollowed;
 
-    /** Null unless first attempts need a mark. */
+    /** The marks of first attempts; null unless first attempts need a mark. */
     private final @Nullable FirstAttempts firstAttempts;
 
     /** The variant that marks first attempts. Created on first use; a race only creates it twice. */
@@ -275,7 +276,10 @@ public final class Way {
         return quiet;
     }
 
-    /** See {@link DeferredResult}; null if the work is done when the method returns. */
+    /**
+     * Returns the {@link DeferredResult} adapter for the method's result; null if the work is done when the method
+     * returns.
+     */
     @Nullable
     DeferredResult<?> deferred() {
         return deferred;

@@ -23,7 +23,7 @@ final class WayCache {
 
     private final GuardTarget guarded;
 
-    /** Null until a set-up has failed. Guarded by this. */
+    /** The failures to set up the policies; null until a setup has failed. Guarded by this. */
     private @Nullable SetupFailures failures;
 
     /** Empty until the method has been found. */
@@ -139,7 +139,8 @@ final class WayCache {
             }
             Plan written = PlanBuilder.link(target, type, environment, Overrides.none(target.method(), bean));
             try {
-                // The failure may have been transient, and unrelated to the configuration.
+                // Try the configured plan once more, since the failure may have been transient and unrelated to the
+                // configuration.
                 return PlanBuilder.link(target, type, environment, configured(target, type, environment));
             } catch (Exception | LinkageError again) {
                 environment.configuration().rejected(target.site(), configured, failure);

@@ -164,7 +164,10 @@ final class StoredGraph {
         return new PieceTable(body, stored(slots.classes[slot]).descriptor, scan);
     }
 
-    /** Returns the length of the record of an object that was read, with its contents; -1 if changes by key follow. */
+    /**
+     * Returns the length of a scanned object's record, including its contents; -1 if key-by-key changes follow the
+     * record.
+     */
     long bodyLength(int slot) {
         long length = slots.ends[slot] - slots.starts[slot];
         List<Piece> more = pieces.isEmpty() ? null : pieces.get(slot);
@@ -257,7 +260,7 @@ final class StoredGraph {
         return hasEdits;
     }
 
-    /** Returns the revision that entries have given a collection; null if there are none. */
+    /** Returns the revision of a collection, as set by its edit entries; null if it has no edit entries. */
     @Nullable
     Integer revision(int slot) {
         EditedCollection collection = edited.isEmpty() ? null : edited.get(slot);

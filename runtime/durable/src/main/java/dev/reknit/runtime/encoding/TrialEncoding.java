@@ -102,7 +102,7 @@ final class TrialEncoding {
         }
     }
 
-    /** Passes the objects that a holder refers to, except inline values, to a consumer. */
+    /** Passes each object that {@code holder} refers to, except inline values, to a consumer. */
     void forEachHeld(Object holder, Consumer<Object> to) {
         List<Object> all = new ArrayList<>();
         boolean unused = write(holder, all::add);

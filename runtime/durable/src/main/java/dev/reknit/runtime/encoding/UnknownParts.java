@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Finds the stored objects that cannot be created because they lead to a class or an enum constant that this version of
- * the application lacks. Behind a removed field they are kept as {@link UnknownObject}s. Not thread-safe.
+ * Finds the stored objects that cannot be created because they refer, directly or indirectly, to a class or an enum
+ * constant that this version of the application lacks. If such objects are reached through a removed field, they are
+ * kept as {@link UnknownObject}s. Not thread-safe.
  */
 final class UnknownParts {
     private final StoredGraph stored;

@@ -189,8 +189,8 @@ public final class WrittenHash implements WrittenValues {
     }
 
     /**
-     * Skips the contents of an object. The hash remains complete if a checkpoint has the object, or it reports its own
-     * changes.
+     * Skips the contents of an object. The hash remains complete if a checkpoint contains the object, or if the object
+     * reports its own changes.
      */
     private void passOver(Object value) {
         if (whole && !Digest.tells(value) && !(value instanceof TrackedCollection) && !table.isKnown(value)) {
@@ -256,8 +256,8 @@ public final class WrittenHash implements WrittenValues {
     }
 
     /**
-     * Adds the difference between the hashes of the old and new value. The difference is 0 for equal values, since they
-     * may be the same object in another process.
+     * Adds the difference between the hashes of the old and the new value. The difference must be 0 for equal values,
+     * because in another process the two values may be the same object.
      */
     @Override
     public void replaced(Object holder, @Nullable Object old, @Nullable Object now) {
@@ -438,8 +438,8 @@ public final class WrittenHash implements WrittenValues {
     }
 
     /**
-     * Returns whether this state is notified when others change an object. If not, a replay may see different values,
-     * so the hash becomes unknown.
+     * Returns whether this state is notified when an object is changed from elsewhere. If it is not, a replay may see
+     * different values, so this method marks the hash as unknown.
      */
     private boolean isOwn(Object woven, HashedClass type) {
         if (type.isMarked

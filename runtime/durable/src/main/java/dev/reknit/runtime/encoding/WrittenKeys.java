@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changed keys of a map, or elements of a set, that an encoding writes. Guarded by the graph's lock.
  *
- * <p>Where equal keys may have different bytes, the entry names the key objects that the collection holds, and removes
- * each other one that was logged. The undo log has the stored object of every key that a call removes.
+ * <p>If equal keys may be encoded as different bytes, the entry names the key objects that the collection actually
+ * holds, and records a removal for each logged key that is encoded differently. For every key that a call removes, the
+ * undo log has the key object that the collection held.
  *
- * <p>A concurrent writer may hide any key while it moves the entries. All keys are therefore looked up again later, as
- * {@link SecondLook} does for whole objects.
+ * <p>A concurrent writer may temporarily hide any key while it moves the collection's entries. All keys are therefore
+ * looked up again later, as {@link SecondLook} does for whole objects.
  */
 final class WrittenKeys {
     private static final Object ABSENT = new Object();

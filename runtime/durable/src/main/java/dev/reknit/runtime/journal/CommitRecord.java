@@ -23,7 +23,7 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
     /** Flag: the changes of a deleted object were removed from this record. */
     public static final int PARTLY_ERASED = 2;
 
-    /** The maximum length of a number. */
+    /** The maximum length of an encoded number, in bytes. */
     public static final int NUMBER_BYTES = 10;
 
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -31,10 +31,10 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
     /**
      * The changes of one object.
      *
-     * @param object its number in the log
-     * @param root its number in its own graph; 0 if the changes are {@linkplain #spilledAt spilled} or erased
-     * @param base the position of the state that the changes apply to; 0 if they are the whole state
-     * @param hash of the calls that it has logged as commands
+     * @param object the object's number in the log
+     * @param root the object's number in its own graph; 0 if the changes are {@linkplain #spilledAt spilled} or erased
+     * @param base the position of the state that the changes apply to; 0 if the changes are the whole state
+     * @param hash the hash of the calls that the object has logged as commands
      */
     public record Section(long object, long root, long base, long hash, ByteBuffer data) {
         /** Returns whether the changes are in this record. */

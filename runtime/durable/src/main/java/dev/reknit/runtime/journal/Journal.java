@@ -114,12 +114,12 @@ public final class Journal {
 
     // ---- recovery and checkpoints
 
-    /** As {@link ObjectLog#number}. */
+    /** Delegates to {@link ObjectLog#number}. */
     public long number() {
         return log.number();
     }
 
-    /** As {@link ObjectLog#last}. */
+    /** Delegates to {@link ObjectLog#last}. */
     public long last() {
         return log.last();
     }
@@ -244,7 +244,7 @@ public final class Journal {
         log.open();
     }
 
-    /** Rejects calls from now on; a running one continues. */
+    /** Rejects new calls from now on. A call that is already running continues. */
     public void close(String why) {
         log.close(why);
     }
@@ -321,8 +321,8 @@ public final class Journal {
     }
 
     /**
-     * Lets the undo log copy the replayed call's arguments that are parts of the state, as {@link Identities} did for
-     * the original.
+     * Lets the undo log copy those arguments of the replayed call that are parts of the state, as {@link Identities}
+     * did for the original call.
      */
     public void reachReplayed(UndoLog log) {
         for (Object each : replayedParts) {

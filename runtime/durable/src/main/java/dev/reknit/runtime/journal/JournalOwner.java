@@ -44,10 +44,13 @@ public interface JournalOwner extends StateOwner {
     /** Notes that the call has failed, so that the durable objects among its arguments need not be saved. */
     default void forgetReferred() {}
 
-    /** Notes that the holder of the lock begins a call that returns only when it is durable. */
+    /** Notes that the thread holding the lock begins a call that does not return until its record is durable. */
     default void beginsAwaited() {}
 
-    /** Notes that the holder of the lock has appended a record, and will wait for it after unlocking. */
+    /**
+     * Notes that the thread holding the lock has appended a record, and will wait for that record to become durable
+     * after it releases the lock.
+     */
     default void willAwait(long position) {}
 
     /** Returns the hash of the values that a call writes; null if a replay does not compare them. */

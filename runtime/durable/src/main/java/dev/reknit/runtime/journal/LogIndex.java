@@ -154,7 +154,10 @@ public final class LogIndex implements RecordReader {
                 : findOrName(number, named.name(), named.key());
     }
 
-    /** Notes an abort record. A replay writes it without a declaration, so the object may have been evicted. */
+    /**
+     * Notes an abort record, and adds the object to the index again if it was evicted. Eviction is possible because a
+     * replay writes an abort record without declaring the object first.
+     */
     synchronized void aborted(LoggedObject object, long position, long entry) {
         object.aborted(position, entry);
         objects.putIfAbsent(object.number(), object);

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class NewCollectors {
     private NewCollectors() {}
 
-    /** Returns an equivalent collector with a tracked container, or the argument if there is none. */
+    /**
+     * Returns an equivalent collector that creates a tracked container. Returns {@code plain} itself if its container
+     * has no tracked equivalent, or if the current call may be replayed.
+     */
     @SuppressWarnings("unchecked")
     public static <T, A, R> Collector<T, A, R> tracked(Collector<T, A, R> plain) {
         Supplier<?> tracked =

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectLog {
     private static final byte[] NO_CLASSES = new ClassTable().describe(0);
 
-    /** Null if a cluster logs the calls. */
+    /** The store that holds the journal; null if a cluster logs the calls instead. */
     private final @Nullable Store store;
 
     private final int maxRecordBytes;
@@ -71,7 +71,7 @@ public final class ObjectLog {
         closed = null;
     }
 
-    /** Rejects journaled calls from now on; a running one continues. */
+    /** Rejects new journaled calls from now on. A call that is already running continues. */
     public void close(String why) {
         closed = why;
     }
@@ -134,8 +134,8 @@ public final class ObjectLog {
     }
 
     /**
-     * Rejects a call before its body runs if the store has failed. Only an append shows whether a failed store rejects
-     * records or discards them.
+     * Rejects a call before its body runs if the store has failed and rejects records. A failed store may instead
+     * discard records, so this method appends a declaration to find out which of the two it does.
      */
     public void checkWritable(JournaledMethod method) {
         try {
@@ -203,7 +203,7 @@ public final class ObjectLog {
         return number;
     }
 
-    /** Returns the position of its last record; 0 if it has none. */
+    /** Returns the position of the object's last record; 0 if the object has no record. */
     public long last() {
         return logged == null ? 0 : logged.last();
     }
@@ -250,7 +250,9 @@ public final class ObjectLog {
         return appending.getAcquire();
     }
 
-    /** Notes that no checkpoint file before a position is left, so that the index can drop older records. */
+    /**
+     * Notes that no checkpoint file older than the given position remains, so that the index can drop older records.
+     */
     public void forgetBefore(long position) {
         if (logged != null) {
             logged.forgetBefore(position);

@@ -27,7 +27,10 @@ final class ObjectRecords {
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private int readings;
-    /** Whether the journal is too large to keep, or damaged; then each object scans it. */
+    /**
+     * Whether caching was abandoned because the journal is too large or is damaged. Each object then scans the journal
+     * itself.
+     */
     private boolean isUseless;
 
     private SoftReference<@Nullable Sorted> sorted = new SoftReference<>(null);

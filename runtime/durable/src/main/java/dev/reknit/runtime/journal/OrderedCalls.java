@@ -52,7 +52,9 @@ public final class OrderedCalls {
     private static final CallEncoding.Known NONE = (object, number) -> false;
     private static final CallShape RESULT = CallShape.of("result", List.of("result"), List.of("Ljava/lang/Object;"));
 
-    /** Written in place of the length of the classes if {@link FieldNotes} come first. */
+    /**
+     * The marker that is written in place of the length of the class descriptors if {@link FieldNotes} precede them.
+     */
     private static final int NOTES = -1;
 
     /**

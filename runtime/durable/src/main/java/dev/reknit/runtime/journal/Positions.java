@@ -10,7 +10,7 @@ final class Positions {
     private static final int LENGTH_BITS = 12;
     private static final long MAX_LENGTH = (1L << LENGTH_BITS) - 1;
 
-    /** Higher positions stand for records that a failed store has discarded. */
+    /** The highest position that is stored. Higher positions denote records that a failed store has discarded. */
     private static final long MAX_POSITION = Long.MAX_VALUE >> LENGTH_BITS;
 
     /**

@@ -47,7 +47,7 @@ public final class SameInputs {
     }
 
     /**
-     * Supplies the inputs to a standby, whose journaled calls are not written.
+     * Supplies the inputs to a standby, whose journaled calls are not written to a journal.
      *
      * @param inUnit whether the primary is in an atomic unit, where journaled calls have no inputs of their own
      */

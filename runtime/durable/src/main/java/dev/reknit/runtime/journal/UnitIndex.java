@@ -33,7 +33,10 @@ public final class UnitIndex {
 
     UnitIndex() {}
 
-    /** Returns the units that were decided elsewhere and committed here, by decider. Later calls return none. */
+    /**
+     * Returns the units that another store decided and that were committed here, grouped by the deciding store. Later
+     * calls return an empty map.
+     */
     public synchronized Map<String, List<UUID>> takeFinished() {
         Map<String, List<UUID>> taken = finished == null ? Map.of() : finished;
         finished = null;

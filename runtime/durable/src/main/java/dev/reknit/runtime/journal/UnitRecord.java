@@ -29,9 +29,9 @@ public record UnitRecord(
     public enum Kind {
         /** Committed by this record. */
         DECIDED,
-        /** Prepared; the decider has the outcome. */
+        /** Prepared in this store; the deciding store holds the outcome. */
         PREPARED,
-        /** Committed by the decider. */
+        /** Committed by the deciding store. */
         FINISHED,
         /** Rolled back. */
         DROPPED;
@@ -55,7 +55,10 @@ public record UnitRecord(
         return new UnitRecord(now, id, millis, method, stores, parts, removed);
     }
 
-    /** Returns only the decision, for the participants that may ask for it. */
+    /**
+     * Returns a copy of this record without its parts. It holds only the decision, which other participants may still
+     * ask for.
+     */
     public UnitRecord withoutParts() {
         return new UnitRecord(kind, id, millis, method, stores, List.of());
     }

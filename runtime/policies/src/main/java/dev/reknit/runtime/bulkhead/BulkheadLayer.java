@@ -97,7 +97,8 @@ final class BulkheadLayer implements Layer {
     /** Returns the action that releases a permit as soon as the work that holds the permit has ended. */
     private Runnable releasing(long held, boolean failed) {
         UnfinishedWork unfinished = work;
-        // A record, because a lambda would keep the run, and through it the stage, from being collected.
+        // Use a record, because a lambda would keep the run, and through the run the stage, from being
+        // garbage-collected.
         Release release = new Release(
                 permits,
                 held,
@@ -152,7 +153,8 @@ final class BulkheadLayer implements Layer {
         if (call.leave()) {
             return NOTHING;
         }
-        // The acceptance is counted later than the grant, but before the call ends.
+        // Count the attempt as accepted now. This is later than the grant of the permit, but still before the call
+        // ends.
         accepted(call.grantedNanos() - waitsSinceNanos);
         sinceNanos = call.grantedNanos();
         return call.ticket();

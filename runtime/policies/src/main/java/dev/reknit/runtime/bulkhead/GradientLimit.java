@@ -200,7 +200,7 @@ final class GradientLimit {
         boolean settled = settledWindows == 2;
         fastWindows = settled && baseline.slowdown(window, LIKELY) > TOLERANCE ? fastWindows + 1 : 0;
         if ((slow && mostRunning <= PROBE_LIMIT) || fastWindows == CONSECUTIVE) {
-            // The system is slower without load, or has become faster.
+            // Replace the baseline: either the system is slow even without load, or it has become faster.
             baseline.replaceBy(window);
             slowWindows = 0;
             fastWindows = 0;

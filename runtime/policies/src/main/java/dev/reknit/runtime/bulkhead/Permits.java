@@ -40,10 +40,12 @@ public final class Permits implements BulkheadState {
     /** The number of free and held permits. It exceeds a lowered limit until enough have been released. */
     private volatile int issued;
 
-    /** The additions to the slots that were resizes rather than releases. */
+    /**
+     * The number of releases that the cells have counted because of resizes, rather than because permits were returned.
+     */
     private long resizeReleases;
 
-    /** Null if the limit is fixed. */
+    /** The adaptive limit; null if the limit is fixed. */
     private volatile @Nullable AdaptiveLimit adaptive;
 
     /** The number of waiters plus the number of permits to retire. While it is 0, a release needs no lock. */
@@ -140,7 +142,7 @@ public final class Permits implements BulkheadState {
         known.most(most);
     }
 
-    /** Applies a measured limit, unless its source has been replaced. */
+    /** Applies a measured limit, unless the adaptive limit that measured it has been replaced. */
     void measured(AdaptiveLimit by, int permits) {
         List<Grant> grants;
         synchronized (this) {
@@ -246,7 +248,10 @@ public final class Permits implements BulkheadState {
         return grants();
     }
 
-    /** Retires free permits until the limit holds, and assigns the rest to the queue. Requires the lock. */
+    /**
+     * Retires free permits until their total no longer exceeds the limit, and assigns the remaining free permits to the
+     * waiters. Requires the lock.
+     */
     private List<Grant> grants() {
         List<Grant> grants = new ArrayList<>(1);
         Iterator<Waiter> first = queue.iterator();
@@ -270,7 +275,9 @@ public final class Permits implements BulkheadState {
         return Math.max(0, issued - limit);
     }
 
-    /** Called without the lock, because waiters run the application's code. */
+    /**
+     * Delivers permits to their waiters. Must be called without the lock, because waiters run the application's code.
+     */
     private static void deliver(List<Grant> grants) {
         for (Grant each : grants) {
             each.to.granted(each.cell);

@@ -19,7 +19,7 @@ final class QueuedCall extends CompletableFuture<Void> implements Waiter {
     private int cell = StripedPermits.NONE;
     private @Nullable Cancellable expiry;
 
-    /** Written before this future completes, and read afterwards. */
+    /** The ticket of the granted permit. Written before this future completes, and read afterwards. */
     private long ticket;
 
     private long grantedNanos;

@@ -24,7 +24,10 @@ final class StripedPermits {
     /** The index of a cell must fit in six bits of a ticket. */
     static final int MAX_CELLS = 64;
 
-    /** A cell has its free permits in the low bits, and its total of releases in the rest. */
+    /**
+     * The number of low bits in which a cell holds its free permits. The remaining bits hold the cell's total of
+     * releases.
+     */
     private static final int FREE_BITS = 20;
 
     /** The maximum number of permits. */
@@ -137,7 +140,10 @@ final class StripedPermits {
         return (int) cell & MAX_PERMITS;
     }
 
-    /** Keeps the first cell off the cache line with the array's length. */
+    /**
+     * Returns the array index of a cell. The offset keeps the first cell off the cache line that holds the array's
+     * length.
+     */
     private static int index(int cell) {
         return (cell + 1) << SPACING;
     }

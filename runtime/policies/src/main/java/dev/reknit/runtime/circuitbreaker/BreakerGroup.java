@@ -48,7 +48,10 @@ final class BreakerGroup implements BreakerSelector, Viewed {
     private final Clock clock;
     private final Cache<Object, Breaker> breakers;
 
-    /** Shared, so that a breaker does not mistake the tickets of an evicted predecessor for its own. */
+    /**
+     * The source of ticket numbers. All breakers of the group share it, so that a breaker does not mistake the tickets
+     * of an evicted predecessor for its own.
+     */
     private final AtomicLong numbers = new AtomicLong();
 
     /** The open breakers, which have no weight until their delay ends, oldest first. */

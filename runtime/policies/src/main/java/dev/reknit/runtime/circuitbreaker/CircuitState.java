@@ -22,7 +22,10 @@ abstract sealed class CircuitState {
     /** The ticket of every call, or {@link #ASK} or {@link #REJECTED}. */
     final long pass;
 
-    /** While this window is clean, a success changes nothing and need not be recorded, whichever state admitted it. */
+    /**
+     * The window that shows whether successes can be ignored. While it is clean, a success changes nothing and need not
+     * be recorded, whichever state admitted the call.
+     */
     final Window quiet;
 
     final BreakerState state;

@@ -17,7 +17,7 @@ final class RingWindow extends Window {
     private static final int COUNT_BITS = 20;
     private static final int LAP_MASK = (1 << 21) - 1;
 
-    // not clean 1 | lap 21 | index 20 | marked 20 | full 1 | last 1
+    // The layout of the state word, with widths in bits: not clean 1 | lap 21 | index 20 | marked 20 | full 1 | last 1
     private static final long LAST = 1;
     private static final long FULL = 2;
     private static final int MARKED_SHIFT = 2;

@@ -13,7 +13,10 @@ final class Ticket {
     /** Issued by a closed breaker; the number is the generation of its state. */
     static final int COUNTED = 1;
 
-    /** Like {@link #COUNTED}, with 19 bits of the generation above 42 bits of the call's start, in time steps. */
+    /**
+     * Like {@link #COUNTED}, for a call that is timed. The number holds 19 bits of the generation, followed by 42 bits
+     * of the call's start time in time steps.
+     */
     static final int TIMED = 2;
 
     /** Issued for a trial call; the number identifies the trial. */

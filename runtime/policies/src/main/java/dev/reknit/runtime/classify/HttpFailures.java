@@ -66,7 +66,8 @@ public final class HttpFailures implements Classifier, ReadsHttp {
     @Override
     public @Nullable Verdict classify(Throwable failure) {
         int status = HttpMessages.status(failure);
-        // WebClient and Feign report a broken body with the successful status that preceded it.
+        // Ignore a successful status if the failure has a cause: WebClient and Feign report a broken body with the
+        // successful status that preceded it.
         if (status >= 400 || (status > 0 && failure.getCause() == null)) {
             // Many services of AWS throttle with 400.
             boolean throttled = status < 500 && Boolean.TRUE.equals(THROTTLED.read(failure));

@@ -24,8 +24,8 @@ public final class SqlFailures implements Classifier {
 
     @Override
     public @Nullable Verdict classify(Throwable failure) {
-        // HikariCP has no SQL state for a pool timeout, and drivers use the same exception class for connections that
-        // break.
+        // Recognize a HikariCP pool timeout by its message. It has no SQL state, and drivers use the same exception
+        // class for broken connections.
         if (TRANSIENT_CONNECTION.read(failure) instanceof String message
                 && message.contains("Connection is not available")) {
             return Verdict.NOT_EXECUTED;

@@ -41,7 +41,10 @@ public final class FirstConnection {
 
     private static final Getter OK_RECONNECTS = Getter.of("retryOnConnectionFailure", "okhttp3.OkHttpClient");
 
-    /** Enough for the proxy of an HTTP interface, its adapter, its client and their request factories. */
+    /**
+     * The maximum depth of the search for clients. It suffices to get from the proxy of an HTTP interface through its
+     * adapter and client to their request factories.
+     */
     private static final int MAX_DEPTH = 20;
 
     private static final int MAX_OBJECTS = 2_000;
@@ -173,7 +176,8 @@ public final class FirstConnection {
 
     private boolean nearestConnectOnce(Getter redirects) throws IllegalAccessException {
         boolean found = false;
-        // Static fields, arguments and their fields all count as nearest.
+        // Stop at the nearest level that has a client. Static fields, arguments and their fields all count as equally
+        // near, so the first two levels are always searched.
         for (int depth = 0; depth < MAX_DEPTH && !(found && depth > 1); depth++) {
             List<Object> level = List.copyOf(next);
             next.clear();

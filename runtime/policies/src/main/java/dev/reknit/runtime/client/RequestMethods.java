@@ -42,7 +42,8 @@ public final class RequestMethods {
             "org\\.springframework\\.web\\.client\\.Rest(?:Template|Operations)#(" + VERBS + ")(?:For\\w+)?",
             "okhttp3\\.Request\\$Builder#(" + VERBS + ")(?:\\$default)?",
             "org\\.apache\\.hc\\.[\\w.]*(?:RequestBuilder|fluent\\.Request)#(" + VERBS + ")",
-            // For other clients only POST and PATCH are recognized, so finding a GET as well proves nothing.
+            // For the following clients only POST and PATCH are recognized. Their other requests go unseen, so a
+            // recognized GET would not prove that all requests are idempotent.
             "org\\.apache\\.http\\.client\\.methods\\.Http(Post|Patch)#<init>",
             "(?:org\\.apache\\.http|jakarta\\.ws\\.rs|javax\\.ws\\.rs|reactor\\.netty)\\.[\\w.$]+#((?i:post|patch))",
             "org\\.apache\\.hc\\.client5\\.http\\.classic\\.methods\\.Http((?i:" + VERBS + "))#<init>"));

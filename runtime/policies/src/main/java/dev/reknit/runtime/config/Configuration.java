@@ -353,7 +353,8 @@ public final class Configuration {
     }
 
     /**
-     * Reloads the file in the working directory if it has changed since it was read, but not since the previous poll.
+     * Reloads the file in the working directory if it has changed since it was last read, and has stayed unchanged
+     * since the previous poll.
      */
     void poll() {
         change(sources::poll);
@@ -397,7 +398,7 @@ public final class Configuration {
                     inspect(each, sources.of(each.getClassLoader()));
                 }
                 listener.accept(new Change(changed, policies.get()));
-                // Last, so that listeners find the change in effect.
+                // Publish the event last, so that listeners find the change in effect.
                 events.accept(new ConfigurationEvent.Changed(changed));
             }
         }

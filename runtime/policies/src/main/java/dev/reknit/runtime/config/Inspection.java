@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the keys that name a class against its methods and policies. */
 final class Inspection {
-    /** Derived from this package, which may have been relocated. */
+    /** The class name of {@code Guard}. It is derived from this package, which may have been relocated. */
     private static final String GUARD = Inspection.class.getPackageName().replaceFirst("[^.]*$", "Guard");
 
     /** The policies of each guard that a class has created, by the guard's name. */

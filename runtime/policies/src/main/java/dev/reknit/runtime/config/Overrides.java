@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Overrides {
-    /** Stands for a configuration that is not consulted, as opposed to an empty one. */
+    /** The marker for a configuration that is not consulted at all, as opposed to a configuration that is empty. */
     private static final Settings IGNORED = Settings.of(List.of());
 
     private final Settings settings;

@@ -11,7 +11,10 @@ import java.util.stream.Stream;
  * @hidden Internal; not part of the API.
  */
 public final class Spelling {
-    /** Longer names are not typed by hand, and comparing them takes quadratic time and space. */
+    /**
+     * The maximum length of a name to compare. Longer names are not typed by hand, and comparing them takes quadratic
+     * time and space.
+     */
     private static final int LONGEST = 200;
 
     private Spelling() {}

@@ -66,7 +66,7 @@ public record Target(List<String> types, String method, String parameters) {
         ofMethod(own, keys);
         ofMethod(Key.ENABLED, keys);
         if (parameters.isEmpty() && !Policies.isQualifier(policy)) {
-            return keys; // A pool also routes calls, so only a switch that names it disables it.
+            return keys; // A pool also routes calls, so only a key that names the pool itself disables it.
         }
         ofClass(own, keys);
         ofClass(Key.ENABLED, keys);

@@ -65,7 +65,9 @@ final class WorkingFile {
         return unread;
     }
 
-    /** Returns whether the file has changed since it was read, but not since the previous poll. */
+    /**
+     * Returns whether the file has changed since it was last read, and has stayed unchanged since the previous poll.
+     */
     boolean isToBeRead() {
         Stamp now = Stamp.of(path);
         boolean rests = now.equals(seen);
@@ -86,7 +88,8 @@ final class WorkingFile {
             wasParsed = false;
             unread = Files.isSymbolicLink(path) ? UnreadFile.of(path.toString(), absent) : null;
         } catch (IOException | RuntimeException failure) {
-            // Reading also fails without a file, if the user has no access to the working directory.
+            // Check that the file exists: if the user has no access to the working directory, reading fails this way
+            // even if there is no file.
             boolean exists = !(failure instanceof SecurityException) && Files.exists(path, LinkOption.NOFOLLOW_LINKS);
             unread = exists && !wasParsed ? UnreadFile.of(path.toString(), failure) : null;
             events.accept(new ConfigurationEvent.Unreadable(path.toString(), String.valueOf(failure.getMessage())));

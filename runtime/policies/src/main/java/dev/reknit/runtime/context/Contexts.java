@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class Contexts {
     private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
-    /** By class loader. An entry lasts as long as any class refers to its list. */
+    /** The carriers, by class loader. An entry lasts as long as any class refers to its list. */
     private static final Map<ClassLoader, WeakReference<List<ContextCarrier>>> BY_LOADER = new WeakHashMap<>();
 
     private static final ClassValue<List<ContextCarrier>> BY_CLASS = new ClassValue<>() {

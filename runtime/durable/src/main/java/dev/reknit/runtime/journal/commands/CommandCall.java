@@ -36,7 +36,10 @@ public final class CommandCall extends JournalGate.JournaledCall {
     private final @Nullable Journal journal;
     private final @Nullable CurrentCall current;
 
-    /** Whether the call waits until its entry is durable; otherwise {@link JournalGate#awaitSafe} does. */
+    /**
+     * Whether the call itself waits until its entry is durable. If false, {@link JournalGate#awaitSafe} does the
+     * waiting.
+     */
     private final boolean waits;
 
     private @Nullable JournaledMethod method;
@@ -64,10 +67,13 @@ public final class CommandCall extends JournalGate.JournaledCall {
     private long hashBefore;
     private long hashAfter;
 
-    /** Null before the body runs, and if a replay will not compare the written values. */
+    /**
+     * The hash of the values that the call writes. Null before the body runs, and if a replay will not compare the
+     * written values.
+     */
     private @Nullable WrittenHash values;
 
-    /** Set if all members of a cluster apply the call. */
+    /** The call as it is sent to a cluster, all of whose members apply it; null for a local call. */
     private OrderedCalls.@Nullable Sent ordered;
 
     private CommandCall(Scope scope) {

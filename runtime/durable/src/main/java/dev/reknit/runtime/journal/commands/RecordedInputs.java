@@ -17,14 +17,17 @@ import org.jspecify.annotations.Nullable;
 public final class RecordedInputs {
     private static final long STEP_NANOS = TimeUnit.MICROSECONDS.toNanos(1);
 
-    /** Both clocks at one instant, to convert between them. */
+    /**
+     * Readings of the wall clock and of the nanosecond clock at the same instant, used to convert between the two
+     * clocks.
+     */
     private static final long START_MILLIS = System.currentTimeMillis();
 
     private static final long START_NANOS = System.nanoTime();
 
     private long millis;
 
-    /** The first reading of the call, or the recorded value. */
+    /** The call's first reading of the nanosecond clock, or the recorded value of that reading. */
     private long nanos;
 
     private boolean hasNanos;
@@ -101,7 +104,7 @@ public final class RecordedInputs {
         this.region = region;
     }
 
-    /** Returns the same inputs from their beginning, for another replica. */
+    /** Returns a copy of these inputs that repeats the same values from the start, for another replica. */
     public RecordedInputs again() {
         RecordedInputs same = new RecordedInputs(millis, nanos(), seed, null, null);
         same.first = this;

@@ -48,7 +48,10 @@ public final class Replay implements RecordReader {
 
     private byte[] bytes = new byte[1024];
 
-    /** Whether a self-contained declaration was read. There is one between each checkpoint and the next call. */
+    /**
+     * Whether a self-contained declaration has been read. The journal has such a declaration between each checkpoint
+     * and the next call.
+     */
     private boolean isDeclared;
 
     private long done;
@@ -62,7 +65,7 @@ public final class Replay implements RecordReader {
 
     private long lastRun;
 
-    /** Null before the first call. */
+    /** The invoker of the call that was replayed last; null before the first call. */
     private @Nullable EntryInvoker lastRunner;
 
     /** The time zone and locales of the original calls; null if they were not recorded. */

@@ -251,17 +251,18 @@ public sealed interface JournalRecord {
     record Run(long position, boolean isStart, long failures, long runMillis) implements JournalRecord {}
 
     /**
-     * Names the newest pack, so that its loss is detected.
+     * Identifies the newest pack, so that the loss of that pack is detected.
      *
-     * @param number of its snapshot; 0 for none
+     * @param number the number of the pack's snapshot; 0 for none
      * @param packedUpTo the position up to which the packs replace the journal
      */
     record NewestPack(long position, long number, long packedUpTo) implements JournalRecord {}
 
     /**
-     * The only trace of erased objects, so that a restore does not bring them back from an older copy.
+     * The only remaining trace of erased objects. It prevents a restore from bringing them back from an older copy.
      *
-     * @param tombstones the position of each object's tombstone, by its number; 0 stands for those that had none
+     * @param tombstones the position of each object's tombstone, by object number; the key 0 is used for an object that
+     *     had no number
      */
     record Erasure(long position, Map<Long, Long> tombstones) implements JournalRecord {
         private static final int TYPE = 13;
