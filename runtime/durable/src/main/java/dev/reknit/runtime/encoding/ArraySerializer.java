@@ -32,7 +32,7 @@ final class ArraySerializer extends Serializer {
                 : Serializers.of(type).descriptor().name();
     }
 
-    /** Types that have no serializer of their own. */
+    /** Identifies the types that have no serializer of their own. */
     private static final class Modifiers {
         static boolean isOpen(Class<?> type) {
             return type.isInterface() || type == Object.class;

@@ -63,7 +63,7 @@ public final class Audit {
 
     private boolean isChanged(Marked object, boolean read) {
         if (object instanceof TrackedCollection) {
-            // A copier has overwritten the mark of an element, and so its number.
+            // A copier has overwritten the mark of an element, so the element has lost its number.
             return walk.metUnnumbered() && table.isSaved(object);
         }
         long number = table.keeper().number(object);

@@ -48,7 +48,7 @@ final class BuiltIn<T> extends Serializer {
         return new BuiltIn<>(type, Shape.parse(name + '\n' + fields), Kind.BUILT_IN, write, make, load);
     }
 
-    @SuppressWarnings("unchecked") // A serializer is asked only for objects of its class.
+    @SuppressWarnings("unchecked") // A serializer is called only with objects of its class.
     private T cast(Object object) {
         return (T) object;
     }

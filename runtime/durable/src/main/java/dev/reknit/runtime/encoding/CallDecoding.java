@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link CallEncoding} wrote. Not thread-safe.
+ * Decodes the calls that {@link CallEncoding} wrote. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */

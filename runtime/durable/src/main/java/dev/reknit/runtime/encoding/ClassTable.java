@@ -26,7 +26,7 @@ public final class ClassTable {
 
     private final List<Descriptor> described = new ArrayList<>();
 
-    /** The size of {@code described}, which each call reads without the lock. */
+    /** The size of {@code described}. Volatile, so that journaled calls can read it without taking the lock. */
     private volatile int size;
 
     private final Map<Descriptor, Integer> known = new HashMap<>();

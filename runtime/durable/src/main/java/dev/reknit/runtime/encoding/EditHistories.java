@@ -109,7 +109,10 @@ final class EditHistories {
         }
     }
 
-    /** Returns whether to copy a collection that has not changed yet. Binary data is mostly replaced, not edited. */
+    /**
+     * Returns whether to keep an encoded copy of a collection that has not changed yet. Copies of byte arrays are
+     * limited, since binary data is mostly replaced, not edited.
+     */
     boolean isWorthACopy(Object collection) {
         if (collection instanceof byte[] bytes && bytes.length >= MIN_UNCHANGED_BYTES) {
             binaryBytes += bytes.length;

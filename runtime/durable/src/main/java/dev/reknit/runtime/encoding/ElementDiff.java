@@ -33,7 +33,10 @@ final class ElementDiff {
         this.after = after;
     }
 
-    /** Passes on the splices; their indexes are those of the added elements in {@code after}. */
+    /**
+     * Passes the splices between two sequences to a consumer. The index of a splice is the index of its added elements
+     * in {@code after}.
+     */
     static void between(ElementBlock before, ElementBlock after, Splices to) {
         new ElementDiff(before, after).run(to);
     }

@@ -40,7 +40,7 @@ final class ElementsSerializer extends Serializer {
     }
 
     static <C extends Collection<?>> Serializer of(Class<?> type, String name, Basis<C> basis, boolean asks) {
-        @SuppressWarnings("unchecked") // A serializer is asked only for objects of its class.
+        @SuppressWarnings("unchecked") // A serializer is called only with objects of its class.
         Basis<Collection<?>> any = (Basis<Collection<?>>) (Basis<?>) basis;
         return new ElementsSerializer(type, any.shape(name), any, asks);
     }

@@ -15,7 +15,7 @@ final class EntriesSerializer extends Serializer {
     }
 
     static <M extends Map<?, ?>> Serializer of(Class<?> type, String name, ElementsSerializer.Basis<M> basis) {
-        @SuppressWarnings("unchecked") // A serializer is asked only for objects of its class.
+        @SuppressWarnings("unchecked") // A serializer is called only with objects of its class.
         ElementsSerializer.Basis<Map<?, ?>> any =
                 (ElementsSerializer.Basis<Map<?, ?>>) (ElementsSerializer.Basis<?>) basis;
         return new EntriesSerializer(type, any.shape(name), any);

@@ -84,7 +84,10 @@ final class FormWriter {
         return writer.references;
     }
 
-    /** A JDK collection has no method that turns it back into the library's class. */
+    /**
+     * Returns whether the replacement of a library object is a JDK collection or map. Such a replacement has no method
+     * that turns it back into the library's class.
+     */
     private static boolean isOtherCollection(@Nullable Object replacement) {
         return (replacement instanceof Collection<?> || replacement instanceof Map<?, ?>)
                 && StateTypes.isPlatform(replacement.getClass());

@@ -137,7 +137,7 @@ public final class GraphDecoding {
     /**
      * Decodes the fields of a durable object without changing it, and calls no {@link dev.reknit.AfterRecovery} method.
      *
-     * @param live stands for the object in references to it
+     * @param live the instance to which references to the durable object resolve
      * @return the values by {@code declaringClass.name}
      * @throws StateReadException if they cannot be decoded
      */

@@ -30,7 +30,7 @@ public final class GraphEncoding {
     private final StateWriter to;
     private final List<WrittenKeys> keys = new ArrayList<>();
 
-    /** Marks those of the {@link #written} objects that were saved before. */
+    /** A bit for each of the {@link #written} objects, set if the object had been saved before. */
     private final BitSet rewritten = new BitSet();
 
     /** The writer of edits; null if collections are written only whole or by key. */

@@ -25,7 +25,10 @@ abstract sealed class History permits EditHistory, FieldHistory {
 
     private long toFile = NONE;
 
-    /** The revision that readers already have when they read the next encoding for the log. */
+    /**
+     * The revision that readers already have when they read the next encoding for the log. The next field is the
+     * equivalent for checkpoint files.
+     */
     private long inLog = NONE;
 
     private long inFile = NONE;

@@ -18,7 +18,9 @@ import java.util.function.Function;
  * created.
  */
 final class ImmutableCollectionSerializers extends Serializer {
-    /** The stored name of the only such collection whose elements can be replaced. */
+    /**
+     * The stored name of {@code Arrays.asList} lists, the only one of these collections whose elements can be replaced.
+     */
     static final String AS_LIST = "java.util.Arrays.asList";
 
     static final Map<Class<?>, Serializer> ALL = new HashMap<>();

@@ -65,7 +65,8 @@ public final class Keys {
     private static final ClassValue<Boolean> RECORDS = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            // Only a record of values is written in place; that also excludes one that refers to its own class.
+            // Only a record whose components are all values is written inline. This check also excludes a record that
+            // refers to its own class.
             return Serializers.of(type).descriptor().kind() == Kind.VALUE
                     && hasOwnEquals(type)
                     && Stream.of(type.getRecordComponents())

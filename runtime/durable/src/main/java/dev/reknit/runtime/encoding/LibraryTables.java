@@ -50,11 +50,11 @@ final class LibraryTables {
             return new ArrayList<>(keys).stream().allMatch(keys::contains);
         } catch (RuntimeException unreadable) {
             return true; // An earlier version may have dropped the table's contents. The rest of the state must still
-                         // load.
+            // load.
         }
     }
 
-    @SuppressWarnings("unchecked") // The table gets its own entries back.
+    @SuppressWarnings("unchecked") // The cast is safe: the table is refilled with its own entries.
     private static void refill(Object table) {
         List<Runnable> insertions = new ArrayList<>();
         try {

@@ -35,7 +35,7 @@ final class ObjectLabels {
     /** The maximum number of objects and elements that are reachable from a small object. */
     static final int MAX_SMALL = 64;
 
-    /** This many characters, bits or primitives count as one element. */
+    /** The number of characters, bits or primitives that count as one element. */
     private static final int PRIMITIVES_PER_ELEMENT = 64;
 
     private final Object root;

@@ -119,7 +119,7 @@ public final class ObjectTable extends Numbers {
             return false;
         }
 
-        /** Returns whether a graph is compared as a whole because it is small. */
+        /** Returns whether the graph may be compared as a whole when it is small. */
         default boolean allowsFallbacks() {
             return true;
         }
@@ -173,8 +173,8 @@ public final class ObjectTable extends Numbers {
 
         @Override
         protected boolean told(Marked collection, @Nullable Object key) {
-            // Only keys that are found by their bytes can be reported here: for others, only an undo log has the stored
-            // key object after a removal.
+            // A single key can be reported here only if it is found by its bytes. For other keys, only an undo log
+            // still has the stored key object after a removal.
             return Keys.isFoundByBytes(collection, key) && listener.written(collection, key);
         }
 
@@ -571,7 +571,10 @@ public final class ObjectTable extends Numbers {
         return place >= 0;
     }
 
-    /** Passes on the {@linkplain #outdate outdated} arrays, whose other elements may have changed unnoticed. */
+    /**
+     * Passes the {@linkplain #outdate outdated} arrays to a consumer. Elements of these arrays other than the written
+     * ones may have changed unnoticed.
+     */
     public void takeOutdated(Consumer<Object> to) {
         for (int i = 0; i < others.places(); i++) {
             Object array = others.print(i) == OUTDATED ? others.at(i) : null;
@@ -621,7 +624,10 @@ public final class ObjectTable extends Numbers {
         return number;
     }
 
-    /** Passes on the objects in a holder that must be compared to detect a change, or that may lead to such objects. */
+    /**
+     * Passes to a consumer the objects in a holder that must be compared to detect a change, or that may lead to such
+     * objects.
+     */
     public void forEachCompared(Object holder, Consumer<Object> to) {
         if (!isOfAnother(holder)) {
             trial.forEachHeld(holder, each -> {
@@ -673,7 +679,10 @@ public final class ObjectTable extends Numbers {
         return number != 0 && saved.has(number);
     }
 
-    /** Tracked collections are never compared. Those without a mark come from an earlier runtime. */
+    /**
+     * Returns whether an object must be compared to detect its changes. Tracked collections are never compared, not
+     * even those without a mark, which come from an earlier runtime.
+     */
     private static boolean isCompared(Object object) {
         return !(object instanceof TrackedCollection) && Serializers.of(object).changes();
     }
@@ -695,8 +704,9 @@ public final class ObjectTable extends Numbers {
     }
 
     private boolean isAsBefore(int place, Object object) {
-        long print =
-                trial.write(object) ? trial.print() : 0; // The next encoding reports an object that cannot be saved.
+        long print = trial.write(object)
+                ? trial.print()
+                : 0; // An object that cannot be saved gets the fingerprint 0; the next encoding reports the failure.
         compared += trial.length();
         boolean same = print != 0 && print == others.print(place);
         others.print(place, print);

@@ -11,10 +11,13 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 final class RecordOutput {
-    /** A record of this length is ended at the next opportunity. */
+    /** The length at which a record is ended at the next opportunity. */
     static final int LONG = 1 << 18;
 
-    /** A value that cannot be split, such as a long string, spans several records of this length. */
+    /**
+     * The maximum length of a record. A value that cannot be split, such as a long string, spans several records of
+     * this length.
+     */
     private static final int LONGEST = 1 << 20;
 
     private final ClassTable table;

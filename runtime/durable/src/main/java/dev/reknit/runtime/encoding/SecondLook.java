@@ -120,8 +120,8 @@ public final class SecondLook {
         if (!passed
                 && next instanceof Saveable
                 && table.histories().get(table.number(next)) instanceof FieldHistory fields) {
-            // An audit compares the fields of an object that has a fingerprint. An object without a fingerprint needs a
-            // current one.
+            // If the object has a fingerprint, an audit compares its fields with that fingerprint. Otherwise take a
+            // current fingerprint now.
             if (!table.fingerprints().has(fields.number) && table.trial().write(next)) {
                 table.looked(next);
             }

@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
 
 /**
  * A hash of a saved graph that is equal in all processes that have the same values. It does not depend on object
- * numbers, on the order of hash tables, or on whether equal objects are shared, since a recovered graph differs in
- * those from the original.
+ * numbers, on the order of hash tables, or on whether equal objects are shared, since a recovered graph may differ from
+ * the original in these respects.
  *
  * <p>Each object is hashed from its values, and then twice more from its values and the previous hashes of the objects
  * that it refers to, as in Weisfeiler-Leman colour refinement. Cycles therefore need no special handling, and the time

@@ -188,7 +188,7 @@ public final class StateTree {
         }
     }
 
-    /** Array elements have a fixed width, unlike the integers in fields. */
+    /** Reads one element of a primitive array. Array elements have a fixed width, unlike the integers in fields. */
     private static StateNode raw(Contents contents, ByteInput in) {
         return switch (contents) {
             case INTS -> new StateNode.Value("int", in.four());

@@ -80,7 +80,10 @@ public final class StateTypes {
         return new StateTypes(loader, otherOwners, declared, byName, root);
     }
 
-    /** Returns the classes of the state of a durable class: those with the given names, and those that they lead to. */
+    /**
+     * Returns the allowlist for the state of a durable class: the named classes, and the classes that are reachable
+     * through their fields.
+     */
     public static StateTypes ofDurable(Class<?> root, Collection<String> names) {
         CapturableTypes.addApplication(root);
         StateTypes types = of(root.getClassLoader(), names);

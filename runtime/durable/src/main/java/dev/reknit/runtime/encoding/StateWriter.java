@@ -232,7 +232,10 @@ public sealed class StateWriter permits FieldSum, FieldValues, PartReader {
         at = place + length;
     }
 
-    /** The JIT compiler removes the loop for a string that is stored as Latin-1. */
+    /**
+     * Returns whether all characters of a string are Latin-1. The JIT compiler removes the loop for a string that is
+     * stored as Latin-1.
+     */
     private static boolean isLatin(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) > 0xff) {
@@ -351,8 +354,8 @@ public sealed class StateWriter permits FieldSum, FieldValues, PartReader {
     }
 
     /**
-     * Writes the length of the bytes that follow an offset in front of those bytes, and moves them if the length needs
-     * more space.
+     * Writes a length prefix for the bytes that follow an offset. Moves those bytes if the prefix needs more than the
+     * one reserved byte.
      *
      * @param from the offset of the byte that was reserved for the length
      */

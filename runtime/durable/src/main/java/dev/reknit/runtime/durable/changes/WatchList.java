@@ -81,7 +81,7 @@ public final class WatchList {
     /** Objects without a number that calls have copied, and may have added to the state. By identity. */
     private @Nullable Cache<Object, Boolean> candidates;
 
-    /** Whether another thread has read a part during a call, on whose behalf it may be working. */
+    /** Whether another thread has read a part during a call. That thread may be working on behalf of the call. */
     private volatile boolean readDuringCall;
 
     private boolean suspended;
@@ -289,7 +289,7 @@ public final class WatchList {
         walk(parts, seen, table, to);
     }
 
-    /** Passes on a part and the untracked parts in it. */
+    /** Passes a part, and the untracked parts that it contains, to a consumer. */
     public static void forEachWithin(Object part, ObjectTable table, Consumer<Object> to) {
         Set<Object> seen = identitySet();
         seen.add(part);
@@ -395,7 +395,7 @@ public final class WatchList {
         candidates.put(object, true);
     }
 
-    /** Notes that an encoding has numbered those candidates that are in the state. */
+    /** Drops the candidates, because an encoding has now numbered all of them that are in the state. */
     void dropCandidates() {
         candidates = null;
     }

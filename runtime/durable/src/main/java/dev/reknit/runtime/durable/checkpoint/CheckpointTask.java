@@ -58,7 +58,7 @@ final class CheckpointTask {
     /** Whether a {@link LogCheckpoint} has taken the place of the file. */
     private boolean isLogged;
 
-    /** Whether all changes in the file are beyond rollback. If not, the older files are kept. */
+    /** Whether none of the changes in the file can be rolled back any more. If false, the older files are kept. */
     private boolean settled;
 
     /** The file that this one builds on; null for a full checkpoint. */
@@ -91,7 +91,8 @@ final class CheckpointTask {
     }
 
     /**
-     * Writes the checkpoint. If that fails, the earlier ones are intact, and the next one has its changes.
+     * Writes the checkpoint. If writing fails, the earlier checkpoints stay intact, and the next checkpoint includes
+     * the unwritten changes.
      *
      * @throws IllegalStateException if the object was not recovered, so that a checkpoint would replace its stored
      *     state
@@ -149,7 +150,10 @@ final class CheckpointTask {
         return new IllegalStateException("No checkpoint of " + object + " is written: " + object.ending());
     }
 
-    /** At shutdown the wait is limited: a running call may itself wait for the exit, as after {@code System.exit}. */
+    /**
+     * Acquires the object's lock, and returns false on timeout. At shutdown the wait is limited to a few seconds: a
+     * running call may itself be waiting for the exit, as after {@code System.exit}.
+     */
     private boolean lock() {
         if (reason != CheckpointReason.SHUTDOWN) {
             return object.lock().await();
@@ -317,7 +321,10 @@ final class CheckpointTask {
         }
     }
 
-    /** A failed merge leaves the files intact, and the next checkpoint tries again. */
+    /**
+     * Merges the increments into a full checkpoint, if a merge is due. A failed merge leaves the files intact, and the
+     * next checkpoint tries again.
+     */
     private void merge(StoredCheckpoint newest) {
         List<StoredCheckpoint> chain = store.checkpointIndex().chain(newest);
         if (chain == null || !CheckpointMerge.isDue(chain)) {
@@ -334,7 +341,10 @@ final class CheckpointTask {
         }
     }
 
-    /** Verifies the file in short steps between calls. Stops at a long call; the next checkpoint does the rest. */
+    /**
+     * Schedules the verification of the file, in short steps between calls. A long call ends the verification; the next
+     * checkpoint then completes it.
+     */
     private static void finishLater(CallJournal journal) {
         ObjectContext object = journal.object();
         var unused = object.store().writer().submit(() -> {

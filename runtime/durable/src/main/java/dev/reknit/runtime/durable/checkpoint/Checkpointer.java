@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * stated otherwise.
  */
 public final class Checkpointer implements ChangeListener, CheckpointRequests {
-    /** Up to this number of records, a released object is recovered from the journal in negligible time. */
+    /** The number of journal records up to which recovering a released object takes negligible time. */
     private static final long FAR_BEHIND = 1_000;
 
     private final ObjectContext object;

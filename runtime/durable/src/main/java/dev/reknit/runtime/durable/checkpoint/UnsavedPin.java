@@ -33,8 +33,8 @@ final class UnsavedPin {
     private static final long MAX_WAIT_SECONDS = 30;
 
     /**
-     * More than one comparison is needed, since the first may run after the caller has obtained a part, but before the
-     * caller changes it.
+     * The number of times that watched parts are compared. More than one comparison is needed, since the first may run
+     * after the caller has obtained a part, but before the caller changes it.
      */
     private static final int COMPARISONS = 2;
 
@@ -212,7 +212,9 @@ final class UnsavedPin {
                 await(requests.request(CheckpointReason.LEFT_ALONE, false));
                 await(object.store()
                         .writer()
-                        .submit(() -> {})); // The task after a checkpoint refers to the object, too.
+                        .submit(
+                                () -> {})); // Also wait for the task that follows a checkpoint, because that task keeps
+                                            // the object reachable too.
             } catch (ExecutionException | TimeoutException unsaved) {
                 return false; // The checkpoint has reported the cause.
             } catch (InterruptedException interrupted) {

@@ -33,7 +33,10 @@ final class LoggedCheckpointUndo extends Undo {
         log.end(INSTANCE);
     }
 
-    /** The checkpoint has no change of the scope that logged it, so it survives the failure of that scope. */
+    /**
+     * Voids the checkpoint if an enclosing scope is rolled back. The checkpoint contains no change of the scope that
+     * logged it, so it survives the failure of that scope.
+     */
     @Override
     protected void undo(UndoLog log) {
         long depth = log.takeNumber();

@@ -34,26 +34,35 @@ final class ReplayRisks implements CallChanges.Source {
         return changed;
     }
 
-    /** Replay repeats a change of an unsaved object, so it need not be saved. */
+    /** Returns false: replay repeats a change of an unsaved object, so the change need not be saved. */
     @Override
     public boolean assumesChange() {
         return false;
     }
 
-    /** If the part is made for concurrent use, another thread may have made the change. */
+    /**
+     * Marks the call as nondeterministic if the changed part is a {@code java.util.concurrent} object without a mark,
+     * since another thread may have made the change.
+     */
     @Override
     public void changedCopy(Object part) {
         nondeterministic |=
                 !(part instanceof Marked) && part.getClass().getName().startsWith("java.util.concurrent.");
     }
 
-    /** Recovery could not detect that a replay writes another value to an atomic that no checkpoint has. */
+    /**
+     * Notes the use of a {@code java.util.concurrent.atomic} object that is in no checkpoint. Recovery could not detect
+     * that a replay writes a different value to such an object.
+     */
     @Override
     public void copiedUnsaved(Object object) {
         usedUnsavedAtomic |= hasCheckpoint && object.getClass().getName().startsWith("java.util.concurrent.atomic.");
     }
 
-    /** The next call would have found a write of another thread, which the new fingerprint hides. */
+    /**
+     * Treats the part like a changed copy. Its new fingerprint hides any write by another thread, which the next call
+     * would otherwise have found.
+     */
     @Override
     public void touchedCompared(Object part) {
         changedCopy(part);

@@ -223,8 +223,8 @@ public abstract class CallJournal implements JournalMode {
     }
 
     /**
-     * Commits all changes before a file is encoded that the journal {@linkplain #backsFiles backs}; returns its
-     * position.
+     * Commits all changes, and returns the position of the object's last record. Called before encoding a file that the
+     * journal {@linkplain #backsFiles backs}.
      */
     public long commitBeforeFile() {
         save();

@@ -26,7 +26,10 @@ final class Compensation implements Runnable {
         parts.accept(restored);
     }
 
-    /** Waits for the object's lock only when this thread holds no other, to avoid a deadlock. */
+    /**
+     * Commits the restored parts. To avoid a deadlock, waits for the object's lock only when this thread holds no other
+     * lock.
+     */
     @Override
     public void run() {
         if (object.lock().tryLock()) {
@@ -50,7 +53,7 @@ final class Compensation implements Runnable {
                 log.afterwards(() -> await(position));
             }
         } catch (RuntimeException | VirtualMachineError unsaved) {
-            object.store().failed(object, unsaved); // The next commit or checkpoint has the parts.
+            object.store().failed(object, unsaved); // The next commit or checkpoint will save the restored parts.
             journal.listener().changedOutside();
         } finally {
             object.lock().unlock();

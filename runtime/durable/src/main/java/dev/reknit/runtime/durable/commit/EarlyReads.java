@@ -110,8 +110,9 @@ public final class EarlyReads {
         try {
             store.awaitDurable(position);
         } catch (StoreException unsafe) {
-            boolean unused =
-                    awaited.compareAndSet(position, 0); // The writer gets the failure; later readers need not wait.
+            boolean unused = awaited.compareAndSet(
+                    position,
+                    0); // The call that appended the record receives the failure; later readers need not wait.
         }
     }
 
@@ -120,13 +121,16 @@ public final class EarlyReads {
         report(StoreCode.READ_BEFORE_DURABLE, reader);
     }
 
-    /** The reader may also be a part of the call, as in a parallel stream; that cannot be detected. */
+    /**
+     * Reports a read without the lock that overlaps a call. The reader may in fact be working for that call, as in a
+     * parallel stream, but that cannot be detected.
+     */
     private void reportOverlap(@Nullable Site reader) {
         reportedOverlap = true;
         report(StoreCode.READ_UNCOMMITTED, reader);
     }
 
-    /** Reports once for all objects of a name. */
+    /** Reports an event once for all objects that have the same stored name. */
     private void report(StoreCode code, @Nullable Site reader) {
         if (object.store().isFirst(List.of(object.identity().name(), code))) {
             object.store().report(code, reader == null ? "unknown" : reader, object);

@@ -57,7 +57,8 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     }
 
     /**
-     * If a process fails, the objects that another one takes over could not ask the other participants for the outcome.
+     * Checks the restrictions on shared objects. If a process fails, the process that takes over its objects could not
+     * ask the other participants for the outcome.
      */
     private void checkNotShared(AtomicUnit unit) {
         if (store.isOfOneObject()) {

@@ -61,7 +61,10 @@ public final class Takeovers {
         }
     }
 
-    /** A removed or released object may still refer to a part, but does not save it. */
+    /**
+     * Returns whether a state contains a part and is still being saved. A removed or released object may still refer to
+     * a part, but does not save it.
+     */
     private static boolean saves(UnsavedState state, Object part) {
         return state.object().isReady() && state.has(part);
     }

@@ -126,7 +126,8 @@ public final class UnitChanges implements ChangedObjects {
     }
 
     /**
-     * An object whose change was missed takes no part in the commit. One with older unsaved changes is verified later.
+     * Verifies the locked objects that appear unchanged, since an object whose change was missed would take no part in
+     * the commit. An object with older unsaved changes is verified later.
      */
     private void verifyUnchanged() {
         for (CallJournal each : locked) {
@@ -189,8 +190,9 @@ public final class UnitChanges implements ChangedObjects {
     }
 
     /**
-     * The journal has an argument of a command as it was at the call, and no checkpoint has it as a part yet. The unit
-     * may have changed it, so each object that may have such parts commits them.
+     * Enlists each object that may have parts which no checkpoint contains yet. For such a part, passed as an argument
+     * of a command, the journal has only its value at the time of the call. The unit may have changed the part since,
+     * so the object has to commit it.
      */
     private void enlistWithUnsavedParts() {
         for (CommitTarget target : targets) {
@@ -275,7 +277,8 @@ public final class UnitChanges implements ChangedObjects {
         List<Keeper> candidates = new ArrayList<>(others);
         candidates.add(keeper);
         UnsavedState owner = UnsavedState.of(keeper);
-        boolean isClosed = owner != null && owner.isClosed(); // The unit may be salvaging the part.
+        boolean isClosed =
+                owner != null && owner.isClosed(); // The unit may be moving the part out of an owner that is closed.
         CallJournal only = null;
         for (CallJournal each : locked) {
             if ((candidates.remove(each.unsaved().table().keeper()) || isClosed)

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class UnlockedParts {
     private final UndoLog log;
 
-    /** Created on demand, as is the next field: most units need neither. */
+    /** Created on demand, like {@code reader}, because most units need neither field. */
     private @Nullable Set<Object> changed;
 
     private @Nullable ObjectTable reader;
@@ -65,7 +65,10 @@ final class UnlockedParts {
         return parts;
     }
 
-    /** Searches the state, since the part may have left it after it was handed out. */
+    /**
+     * Rejects the unit if a changed part still belongs to the unlocked object. Searches the object's state, since the
+     * part may have left that state after it was handed out.
+     */
     private static void refuseIfPart(AtomicUnit unit, Object part, UnsavedState from, List<CallJournal> locked) {
         boolean hasOwner = locked.stream()
                 .map(CallJournal::unsaved)

@@ -61,7 +61,7 @@ final class CompactionPoint {
         }
     }
 
-    /** Waits for a moment at which no call on an object, or around one, is running. */
+    /** Waits until no call is running on an object, and no enclosing call can roll back its changes. */
     private static boolean awaitSettled(DurableObject durable) {
         for (int i = 0; i < ATTEMPTS; i++) {
             if (durable.calls().betweenCalls(durable.context()::isSettled)) {

@@ -183,7 +183,8 @@ public final class Compactor implements StoreExtension {
         if (call == null) {
             awaitRunning();
         } else {
-            // Queued twice, to follow the tasks that the rest of the call adds, which may release locks.
+            // Queue the wait twice, so that it runs after the tasks that the rest of the call adds. Those tasks may
+            // release locks.
             call.afterwards(() -> call.afterwards(() -> beforeIndexGrows(null)));
         }
     }
@@ -201,7 +202,8 @@ public final class Compactor implements StoreExtension {
                 if (failure != null && store.store().failure() == null) {
                     store.report(StoreCode.COMPACTION_FAILED, store, failure.getCause());
                 }
-                removed(); // A removal during this compaction could not start another.
+                removed(); // Check again, because an object that was removed during this compaction could not start
+                           // another compaction.
             });
         }
     }
@@ -250,7 +252,8 @@ public final class Compactor implements StoreExtension {
         long before = bytes();
         CheckpointWriter.join(store.submit(() -> {
             store.store().checkAvailable();
-            // Gives the compaction a position, if nothing was written since the last one.
+            // Append a record, so that the compaction has a new position even if nothing was written since the last
+            // compaction.
             long unused = store.contents().leases().current().announce(store.store());
             if (!compact(Compaction.MAX_FILE_OWNERS, true)) {
                 throw new IllegalStateException(

@@ -106,7 +106,7 @@ public final class CheckpointWriter {
     }
 
     /**
-     * Waits for a task, and throws its failure.
+     * Waits for a task, and rethrows the exception with which the task failed, if any.
      *
      * @throws dev.reknit.CheckpointDeadlockException as {@link #await}
      */

@@ -280,7 +280,10 @@ public final class ObjectContext {
         return unsettled.get() == 0;
     }
 
-    /** Returns whether an enclosing call may roll back changes without naming the restored objects. */
+    /**
+     * Returns whether an enclosing call may roll back changes of this object without a compensation that identifies the
+     * restored parts.
+     */
     public boolean hasUncompensatedChanges() {
         return uncompensated && !isSettled();
     }

@@ -32,7 +32,10 @@ public final class StoreContext {
     private final AtomicBoolean failureReported = new AtomicBoolean();
 
     private volatile List<StoreExtension> extensions = List.of();
-    /** A store that is opened while the JVM exits has no hook that would save its objects later. */
+    /**
+     * Whether the JVM is exiting. True from the start for a store that is opened during the exit, since no shutdown
+     * hook would save its objects later.
+     */
     private volatile boolean ending = ExitHook.isExiting();
 
     private volatile boolean closed;

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CheckpointDirectory {
 
-    /** Old entries may keep this many journal records from being pruned, plus one for each object. */
+    /**
+     * The number of journal records that old entries may keep from being pruned. One more record is allowed for each
+     * object.
+     */
     private static final int SLACK = 16;
 
     private static final int LONGEST_RECORD = 64 << 10;
@@ -203,7 +206,7 @@ public final class CheckpointDirectory {
         return enter(store, identity, entry(entries.get(identity), number, newestFirst));
     }
 
-    /** Enters an object. */
+    /** Appends the directory entry of an object to the journal, and returns the position of the record. */
     public synchronized long enter(Store store, Identity identity, Entry entry) {
         long position = append(store, DirectoryItem.encodeEntry(identity, entry));
         from = Math.min(from, position);

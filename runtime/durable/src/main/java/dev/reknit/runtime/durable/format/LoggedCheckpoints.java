@@ -59,7 +59,8 @@ public final class LoggedCheckpoints implements RecordReader {
     public void read(RecordSource records, Store store) {
         if (logged != null && logged.lastCheckpoint() > position) {
             if (store.failure() == null) {
-                // Another object with this name may have lived in this process.
+                // Wait for the last checkpoint, which an earlier object with this name may have appended in this
+                // process.
                 store.awaitDurable(logged.lastCheckpoint());
             }
             long image = logged.lastImage();

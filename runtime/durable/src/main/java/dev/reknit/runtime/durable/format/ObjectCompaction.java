@@ -114,7 +114,9 @@ public final class ObjectCompaction {
     private @Nullable PackedObject merge(@Nullable StoredCheckpoint file, long start, boolean copiesFile) {
         source.read(base, (type, bytes) -> {
             if (type
-                    != EncodedRecords.CLUSTER_CALL) { // The first change after the calls of a cluster is a whole state.
+                    != EncodedRecords
+                            .CLUSTER_CALL) { // Cluster calls can be skipped, because the first change after them is
+                                             // logged as a whole state.
                 merge.record(type, bytes);
             }
         });

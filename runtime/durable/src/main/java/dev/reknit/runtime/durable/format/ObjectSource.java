@@ -94,7 +94,7 @@ public final class ObjectSource implements RecordSource {
         }
     }
 
-    /** Passes the records of the state in a base to a receiver. */
+    /** Passes the records of the state that is stored in a recovery base to a receiver. */
     public void read(RecoveryRule.Base base, EncodedRecords.Taker to) {
         base.files().forEach(each -> read(each, to));
         PackedObject.Image image = base.image();

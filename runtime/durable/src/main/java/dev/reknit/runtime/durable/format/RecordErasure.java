@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Removes parts of journal records. Each method returns the remaining data: null if unchanged, empty if none is left. */
+/**
+ * Removes parts of journal records. Each method returns the remaining data: null if unchanged, empty if none is left.
+ */
 public final class RecordErasure {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
@@ -24,11 +26,11 @@ public final class RecordErasure {
     }
 
     /**
-     * Returns an eraser of all traces of some objects, up to their tombstones and including those. Other records, such
-     * as the outcomes of transactions, have nothing of an object but its number.
+     * Returns an eraser that removes all traces of some objects, up to and including their tombstones. The records that
+     * it keeps, such as the outcomes of transactions, contain only an object's number.
      *
      * @param identities the positions of the tombstones
-     * @param numbers the same positions, by the numbers that the objects had in the journal
+     * @param numbers the positions of the tombstones, keyed by the numbers that the objects had in the journal
      */
     public static RecordEraser ofObjects(Map<Identity, Long> identities, Map<Long, Long> numbers) {
         return (position, type, data) -> {

@@ -288,7 +288,7 @@ public final class StoreIndex {
         return names;
     }
 
-    /** Passes on each current pack in which a reader has met a damaged block. */
+    /** Passes each current pack in which a reader has found a damaged block to a consumer. */
     public void forEachDamagedPack(BiConsumer<Snapshot, StoreCorruptException> to) {
         for (Pack each : leases.current().all()) {
             StoreCorruptException damage = each.blockDamage();

@@ -24,8 +24,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats erasures in a store that was put together from older copies, which still had the objects. The journal names
- * them only by their {@linkplain JournalRecord.Erasure numbers}. For one use, on a store that nobody has open.
+ * Repeats erasures in a store that was assembled from older copies, which still contained the erased objects. The
+ * journal identifies those objects only by their {@linkplain JournalRecord.Erasure numbers}. An instance is used once,
+ * on a store that is not open.
  */
 public final class ErasedObjects {
     /** The positions of the tombstones. */

@@ -258,7 +258,8 @@ public final class ObjectHistory {
             used.add(each);
             position = each.last();
         }
-        // A declaration has no time, and precedes the first call. So it alone does not make an object exist.
+        // A declaration has no timestamp, and precedes the first call. So a declaration alone does not prove that the
+        // object existed.
         boolean exists = packed != null
                 || base.hasState()
                 || position > from
@@ -289,7 +290,10 @@ public final class ObjectHistory {
                 any -> true);
     }
 
-    /** A directory entry has no time either; its oldest file has one. */
+    /**
+     * Returns whether a directory entry belongs to a later point in time. An entry has no timestamp, so its oldest
+     * checkpoint file decides.
+     */
     private boolean isOfLaterFile(CheckpointDirectory.Entry entry, Predicate<Snapshot> counts) {
         StoredCheckpoint oldest = entry.checkpoints().isEmpty()
                 ? null
@@ -329,7 +333,9 @@ public final class ObjectHistory {
                     && logged.subMap(since, each.getKey()).values().stream().noneMatch(Logged::isCopy)) {
                 return false;
             }
-            if (number > newest) { // Other entries only repeat earlier ones, so that the journal can be pruned there.
+            if (number
+                    > newest) { // An entry without a newer file only repeats an earlier entry, so that the journal can
+                                // be pruned past the earlier one.
                 newest = number;
                 since = each.getKey();
             }

@@ -51,7 +51,10 @@ public final class ObjectImport {
     private final @Nullable KeyProvider keys;
     private final Moment moment;
 
-    /** For an interrupted import: the end of the journal before it began, and its task. */
+    /**
+     * The position at which the journal ended before an interrupted import began. The next field holds the task of that
+     * import.
+     */
     private final long begunAt;
 
     private final @Nullable String begun;
@@ -146,7 +149,7 @@ public final class ObjectImport {
         long unused = store.append(RecordType.UNIT, unit(name, parts)::write, Durability.SYNC);
     }
 
-    /** The record that binds objects which were restored together. */
+    /** Returns the transaction record that binds together the objects of one restore. */
     public static UnitRecord restoring(List<UnitRecord.Part> parts) {
         return unit(BEGINS, parts);
     }

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectSalvage {
     private static final int BATCH = 200;
 
-    /** The other bits of a command's hash may be combined with a hash of the values that it wrote. */
+    /**
+     * The bits of a command's hash that depend only on the chain of commands. The other bits may be combined with a
+     * hash of the values that the command wrote.
+     */
     private static final long CHAINED_BITS = (1 << 24) - 1;
 
     private static final long UNBROKEN = Long.MAX_VALUE;
@@ -142,7 +145,7 @@ public final class ObjectSalvage {
         }
     }
 
-    /** Follows the commands of one object, each of which has the hash of those before it. */
+    /** Follows the commands of one object. Each command contains the hash of the preceding commands. */
     private final class CallChain {
         private long position;
         private long hash;
@@ -172,7 +175,10 @@ public final class ObjectSalvage {
         losses.put(usable.object().identity(), loss);
     }
 
-    /** One pass suffices, since a rollback starts at the transaction that causes it. */
+    /**
+     * Rolls back the other objects of the transactions that cannot be kept. One pass over the journal suffices, since a
+     * rollback starts at the transaction that causes it.
+     */
     private void rollBackPartners() {
         if (cuts.isEmpty()) {
             return;

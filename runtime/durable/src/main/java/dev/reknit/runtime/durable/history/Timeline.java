@@ -358,7 +358,10 @@ public final class Timeline {
                 : recipe;
     }
 
-    /** The time decides whether a packed entry applies, since a pruned log cannot turn it into a position. */
+    /**
+     * Returns the recipe for an object's state. The time decides whether a pack entry applies, since the time cannot be
+     * converted to a position once the log is pruned.
+     */
     private Recipe recipe(ObjectHistory object, long until, Instant time, Predicate<Snapshot> counts) {
         PackedObject packed;
         try {
@@ -383,7 +386,8 @@ public final class Timeline {
     }
 
     /**
-     * A file may contain changes made after the record at its position; only its time shows whether they are included.
+     * Returns whether a checkpoint file belongs to the point in time. A file may contain changes made after the record
+     * at its position, and only the file's time shows whether those changes are included.
      */
     private boolean counts(Snapshot snapshot) {
         return given.contains(Snapshot.file(snapshot.number()))

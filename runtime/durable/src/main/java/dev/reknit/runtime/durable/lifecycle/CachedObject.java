@@ -43,7 +43,7 @@ public interface CachedObject {
     /**
      * Saves the changes now, unless a call is running on the object. May wait, and does not throw.
      *
-     * @param unpins whether to stop waiting for writes to the parts that were handed out
+     * @param unpins whether to stop watching the parts that were handed out for writes
      */
     default void save(boolean unpins) {}
 

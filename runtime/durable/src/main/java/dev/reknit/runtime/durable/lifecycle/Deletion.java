@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Deletes objects permanently: afterwards no file of the store contains anything of them, not even their names and
- * keys.
+ * Deletes objects permanently: afterwards no file of the store contains any data of the objects, not even their names
+ * and keys.
  *
  * <p>A deletion record that identifies the objects is logged first, so a crash leaves either the intact objects or a
  * deletion that the next opening of the store completes. Then their checkpoints are deleted, and their log records are

@@ -73,7 +73,10 @@ public final class DurableObject {
      */
     public void listen(List<String> names) {
         context.lock().listener(new CallListener(this));
-        context.lock().refuse(null); // The gate of a superclass may have mistaken the object for an unwoven one.
+        context.lock()
+                .refuse(
+                        null); // Allow changes again: the gate of a superclass may have mistaken the object for an
+                               // unwoven one.
         formerNames = names;
     }
 

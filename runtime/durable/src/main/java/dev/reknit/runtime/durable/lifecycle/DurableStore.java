@@ -50,7 +50,10 @@ import org.jspecify.annotations.Nullable;
 public final class DurableStore {
     private static final int MAX_FINAL_ROUNDS = 3;
 
-    /** Pruning visits every indexed object, so it is spread over checkpoints at this rate. */
+    /**
+     * Pruning visits every indexed object, so the journal is pruned only after one checkpoint has been written for each
+     * group of this many objects.
+     */
     private static final int OBJECTS_PER_CHECKPOINT = 64;
 
     private final StoreContext context;
@@ -155,7 +158,10 @@ public final class DurableStore {
         completeRemovals();
     }
 
-    /** As {@link #resolveInDoubt}, if the outcomes are not committed with it. The deciders then have to keep them. */
+    /**
+     * As {@link #resolveInDoubt}, but for a store that does not commit the outcomes. The deciders therefore have to
+     * keep the outcomes.
+     */
     public void resolveInDoubtInMemory(@Nullable ClassLoader loader) {
         units.resolve(other -> deciding(other, loader));
     }
@@ -259,7 +265,9 @@ public final class DurableStore {
         contents.missingCheckpoints().forEach(this::reportMissing);
         if (!store.isStandby()) {
             directory.complete(store, checkpointIndex);
-            if (!context.isOfOneObject()) { // Loading and releasing an object write nothing.
+            if (!context
+                    .isOfOneObject()) { // The store of a single object records no run, so that loading and releasing
+                                        // the object write nothing.
                 context.failureHistory().begin(store);
             }
 
@@ -329,7 +337,9 @@ public final class DurableStore {
         if (self != null) {
             awaitingTombstones.put(removed, self);
         }
-        if (UndoLog.isOutside()) { // The transaction was in doubt, and its thread has moved on.
+        if (UndoLog
+                .isOutside()) { // The transaction was in doubt, so its own thread no longer waits to append the
+                                // tombstone.
             IoThread.executor().execute(this::tryCompleteRemovals);
         }
     }

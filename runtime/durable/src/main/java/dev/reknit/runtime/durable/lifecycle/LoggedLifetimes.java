@@ -89,8 +89,9 @@ final class LoggedLifetimes implements RecordReader {
         if (!keeps) {
             return;
         }
-        List<Lifetimes> totals =
-                history.totals(); // Outside the lock, because pools call the application for their instances.
+        List<Lifetimes> totals = history
+                .totals(); // The totals are read outside the lock, because pools call application code to get their
+                           // instances.
         synchronized (this) {
             List<Lifetimes> kept = totals.subList(0, Math.min(totals.size(), MAX_SUBJECTS));
             totals.subList(kept.size(), totals.size()).forEach(each -> written.remove(each.subject()));

@@ -170,7 +170,7 @@ public final class Recovery implements ReplayListener {
         return result;
     }
 
-    /** Returns whether all that the store holds beyond the object's loaded state is commands. */
+    /** Returns whether the store holds only commands after the object's loaded state. */
     public boolean lacksOnlyCalls() {
         try (PackLeases.Lease lease = store.contents().leases().acquire()) {
             ObjectSource source = source(lease);
@@ -344,7 +344,8 @@ public final class Recovery implements ReplayListener {
         if (any) {
             object.store().meters().recovered(nanos);
         }
-        // Loading by key is routine, and may happen for every request.
+        // Publish no event for an object that is loaded by key: such a load is routine, and may happen for every
+        // request.
         if (any
                 && !object.isObtainedByKey()
                 && !Activation.isMovable(object.identity())

@@ -45,7 +45,8 @@ public final class StoreBean implements StoreMXBean {
         }
         try {
             new StoreBean(store).registerWith(ManagementFactory.getPlatformMBeanServer());
-            store.environment().shown(StoreBean.class); // Events and meters need the runtime's bean.
+            store.environment()
+                    .shown(StoreBean.class); // Also register the runtime's bean, which exposes events and meters.
         } catch (JMException | RuntimeException failure) {
             ErrorStream.print(RuntimeCode.MBEAN_REGISTRATION_FAILED.with(store, failure));
         } catch (LinkageError withoutManagement) {
@@ -56,7 +57,7 @@ public final class StoreBean implements StoreMXBean {
     public ObjectName registerWith(MBeanServer server) throws JMException {
         ObjectName name = new ObjectName("dev.reknit:type=Store,name=" + ObjectName.quote(store.toString()));
         if (server.isRegistered(name)) {
-            server.unregisterMBean(name); // The bean of a store that was closed.
+            server.unregisterMBean(name); // Replace the bean that a closed store with this name has left registered.
         }
         return server.registerMBean(new Described(this), name).getObjectName();
     }
@@ -186,7 +187,10 @@ public final class StoreBean implements StoreMXBean {
         try {
             return Compactor.of(store).compactFully();
         } catch (StoreException e) {
-            throw new IllegalStateException(e.getMessage()); // A JMX client may lack the class.
+            throw new IllegalStateException(
+                    e
+                            .getMessage()); // Throw a JDK exception, since a JMX client may lack the class of the
+                                            // original exception.
         }
     }
 

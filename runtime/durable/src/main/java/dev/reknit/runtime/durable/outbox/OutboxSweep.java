@@ -30,7 +30,10 @@ public final class OutboxSweep {
     private static final long PAGE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int PAGE = 64;
 
-    /** Bounds the heap while a receiver is down, since an object with messages stays in memory. */
+    /**
+     * The maximum number of loaded objects that are still delivering. It bounds heap use while a receiver is down,
+     * since an object with messages stays in memory.
+     */
     private static final int MAX_DELIVERING = 1_000;
 
     private final ObjectHome home;
@@ -129,7 +132,7 @@ public final class OutboxSweep {
                 }
             }
         } catch (StoreLockedException takenMeanwhile) {
-            retryLater(key); // Unless its holder delivers the messages.
+            retryLater(key); // Retry in case the process that holds the object does not deliver the messages.
         } catch (RuntimeException failure) {
             retryLater(key);
             if (reported.add(failure.getClass())) {

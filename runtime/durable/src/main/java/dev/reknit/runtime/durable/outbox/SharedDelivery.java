@@ -127,7 +127,7 @@ public final class SharedDelivery<T> {
                 hasEnded = endUnlessDue();
             }
         } catch (FaultToleranceException | IllegalStateException unavailable) {
-            // The store lists the outbox again, for this process or another.
+            // The store will list the outbox as due again, so this process or another one retries the delivery.
         } finally {
             if (!hasEnded) {
                 end();

@@ -29,13 +29,13 @@ public interface SharedOutboxes {
     @Nullable
     Turn claim(String outbox, int awaitedFailures);
 
-    /** Makes the store's list of waiting outboxes agree with the state. */
+    /** Updates the store's list of outboxes with pending messages, so that it matches the object's state. */
     void relistOutboxes();
 
     /** Reads the latest committed state, after the running call of this process has ended. */
     <T extends @Nullable Object> T readCommitted(Supplier<T> read);
 
-    /** Runs a task with the row locked, and commits it. */
+    /** Runs a task with the object's row locked, and commits the task's changes. */
     <T> T locked(Supplier<T> task);
 
     Object object();

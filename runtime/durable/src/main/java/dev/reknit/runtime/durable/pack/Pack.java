@@ -27,7 +27,7 @@ public final class Pack {
     static final int INDEX = 20;
     static final int TRAILER = 21;
 
-    /** Takes the place of a block that was damaged. */
+    /** The type of a record that replaces a damaged block. */
     static final int LOST = 22;
 
     /** The trailer begins within this many bytes of the end, even if it is encrypted. */

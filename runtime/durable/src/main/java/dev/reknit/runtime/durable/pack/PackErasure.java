@@ -36,7 +36,7 @@ public final class PackErasure {
             try {
                 return write(store, packs, List.of(), erased, names, open);
             } catch (StoreCorruptException damaged) {
-                // The second attempt looks for all damaged blocks first.
+                // Try again below, after searching for all damaged blocks.
             }
         }
         List<Pack> placeholders = new ArrayList<>();

@@ -11,7 +11,7 @@ import java.util.Objects;
 
 /** The first key and the offset of each block of a pack, and a Bloom filter of its keys. Immutable once it is built. */
 final class PackIndex {
-    /** Yields about two false positives in a hundred lookups. */
+    /** The size of the Bloom filter per key, which yields about two false positives in a hundred lookups. */
     private static final int FILTER_BITS_PER_KEY = 10;
 
     private static final int PROBES = 6;

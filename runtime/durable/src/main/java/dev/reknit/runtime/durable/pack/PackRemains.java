@@ -71,7 +71,8 @@ public final class PackRemains {
     }
 
     /**
-     * The first item after damage is skipped: without an index, it is indistinguishable from the end of a long block.
+     * Finds the intact blocks of a pack without using its index. The first item after a damaged range is skipped,
+     * because without an index it is indistinguishable from the end of a long block.
      */
     private void scan(DirectAccess access, Snapshot snapshot) {
         Identity last = null;

@@ -66,7 +66,7 @@ public record PackedObject(
             return new Image(root, hash, classes.take(), chunks.take());
         }
 
-        /** Passes on the records of the state, each in an array of its own. */
+        /** Passes the records of the state to a consumer, each in an array of its own. */
         public void forEach(BiConsumer<Integer, byte[]> to) {
             for (ByteBuffer from : List.of(classes.duplicate(), chunks.duplicate())) {
                 while (from.hasRemaining()) {
@@ -97,7 +97,7 @@ public record PackedObject(
                 && records.stream().allMatch(each -> each.type == RecordType.DECLARATION);
     }
 
-    /** Passes on the carried records after a position. */
+    /** Passes the carried records after a position to a reader. */
     public void read(long after, RecordReader to) {
         for (Carried each : records) {
             if (each.position > after) {

@@ -64,7 +64,7 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
                 .toList();
     }
 
-    /** Passes on all objects of intact blocks, in order. */
+    /** Passes all objects of intact blocks to a consumer, in order. */
     public void forEachIntact(Consumer<PackedObject> to) {
         PackCursor cursor = new PackCursor(all, range -> {});
         for (PackEntry each = cursor.next(); each != null; each = cursor.next()) {

@@ -39,7 +39,7 @@ public final class TombstoneCopy {
                 sources.add(new Pack(access, previous));
             }
         } catch (StoreCorruptException damaged) {
-            // The packs still have its tombstones.
+            // Skip the damaged copy. The packs themselves still contain the tombstones that it held.
         }
         long count = tombstones(sources, bases).count();
         if (count == 0) {

@@ -125,10 +125,13 @@ public final class Durables {
                         + " another @Key";
     }
 
-    /** Chooses the journal mode and the extensions of an object. Replicas can only repeat commands. */
+    /**
+     * Chooses the journal mode and the extensions of an object. An object with replicas always logs commands, since
+     * replicas can only repeat commands.
+     */
     private DurableObject assemble(NewObject object, DurableStore store) {
         DurableClass type = object.type();
-        // Every process would run the commands of a shared object again.
+        // A shared object logs effects, because otherwise every process would have to run its commands again.
         boolean isShared = store.context().isOfOneObject()
                 && (Activation.isMovable(object.identity()) || MovableObject.of(object.self()) != null);
         boolean logsEffects = (type.logsEffects() || isShared) && object.replicas() == null;

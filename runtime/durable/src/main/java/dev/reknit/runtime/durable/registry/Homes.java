@@ -79,8 +79,10 @@ final class Homes implements OtherStores {
             local.put(
                     name,
                     known); // Register the store first: a store that this one asks for an outcome may in turn have to
-                            // ask this one.
-            if (!store.isStandby()) { // Asking for an outcome decides it, and only the primary site may decide.
+            // ask this one.
+            if (!store
+                    .isStandby()) { // Asking for the outcome of an undecided transaction decides that outcome, and only
+                                    // the primary site may decide.
                 start(opened, loader);
             }
         }

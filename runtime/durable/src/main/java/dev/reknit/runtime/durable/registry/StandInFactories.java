@@ -43,7 +43,10 @@ public final class StandInFactories {
                 : constructor.newInstance(KeyConstructors.parse(keyType, key));
     }
 
-    /** The build has checked that the journaled methods of a {@link Replicated} class use only its state. */
+    /**
+     * Returns whether replayed calls may use fields that are injected after construction. Always false for a
+     * {@link Replicated} class, because the build has checked that its journaled methods use only its state.
+     */
     private static boolean mayUseInjectedFields(Class<?> type) {
         return !type.isAnnotationPresent(Replicated.class)
                 && Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)

@@ -1,6 +1,6 @@
 /**
- * The durable objects of an environment, by store and by key. The only package that names all optional features: it
- * chooses the home of each class, and installs the extensions. Start reading at
+ * The durable objects of an environment, by store and by key. This is the only package that refers to all optional
+ * features: it chooses the home of each class, and installs the extensions. Start reading at
  * {@link dev.reknit.runtime.durable.registry.Durables}.
  */
 @NullMarked

@@ -13,8 +13,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the instances behind the proxy of a {@code @Redundant} class, and the ways in which it gets the state while it
- * is a standby. Guarded by the lock of its {@linkplain ReplicaSet place}.
+ * One of the instances behind the proxy of a {@code @Redundant} class. Provides the methods by which a standby receives
+ * the current state. Guarded by the lock of its {@linkplain ReplicaSet place}.
  */
 public final class Replica {
     private static final int MAX_READINGS = 3;
@@ -147,7 +147,7 @@ public final class Replica {
         return image.fill(self);
     }
 
-    /** Starts to detect changes to this replica alone. */
+    /** Starts detecting changes that are made to this replica but not to the others. */
     private void watch() {
         if (!watched) {
             place().unsaved().startTracking(self);

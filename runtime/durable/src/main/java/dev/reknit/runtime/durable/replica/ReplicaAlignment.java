@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives standbys the state at the start of one call: from the store if it has that state, otherwise from the primary.
- * For one thread, which holds the lock of the proxy.
+ * Gives standbys the state that the object has at the start of one call: from the store if the store has that state,
+ * otherwise from the primary. Used by one thread, which holds the lock of the proxy.
  */
 final class ReplicaAlignment {
     private final ReplicaSet replicas;

@@ -82,7 +82,7 @@ final class ReplicaCall {
         return answer.result;
     }
 
-    /** Notes that a replica calls the proxy, for instance through a listener. Only the primary may. */
+    /** Notes that a replica calls the proxy, for instance through a listener. Only the primary is allowed to do so. */
     void reentered() {
         if (!durable.unsaved().drift().leads()) {
             throw new RefusedCallException("A standby of " + durable + " calls its own primary; let "
@@ -189,7 +189,8 @@ final class ReplicaCall {
         List<Attempt> failed = new ArrayList<>(List.of(first));
         for (Replica each : successors()) {
             if (!round.isFit(each.number()) && replicas.isLarge() && isRefusedByMost(failed)) {
-                break; // Otherwise each expected exception would cost a copy of the state for a replica that is broken.
+                break; // Stop here; otherwise each expected exception would cause the state to be copied for a broken
+                       // replica.
             }
             try {
                 Attempt attempt = takeOver(each, Fields.describe(first.failure), began);
@@ -261,8 +262,8 @@ final class ReplicaCall {
     }
 
     /**
-     * Makes the former primary the primary again. It cannot build on a checkpoint that the temporary primary has
-     * written meanwhile.
+     * Reinstates the former primary. That replica cannot build on a checkpoint that the temporary primary has written
+     * meanwhile.
      */
     private void reinstate(Replica former, long written) {
         Replica tried = replicas.primary();
@@ -291,7 +292,10 @@ final class ReplicaCall {
                         tookNanos));
     }
 
-    /** An exception that most replicas throw is the outcome of the call, and counts against none of them. */
+    /**
+     * Returns the outcome of a call that has failed on several replicas. An exception that most replicas throw is the
+     * outcome of the call, and does not count as a failure of any replica.
+     */
     private Attempt commonFailure(List<Attempt> failed, Map<Replica, Throwable> failures) {
         for (Attempt each : failed) {
             Throwable common = Objects.requireNonNull(each.failure);
@@ -368,7 +372,10 @@ final class ReplicaCall {
                 poll.voters.stream().filter(Replica::isInLine).findFirst().orElseThrow();
         arguments = copies.hasParts() ? copies.moveTo(next) : arguments;
         next.apart(() -> promote(next));
-        durable.unsaved().pending().replaced(); // The store may have checkpoints of a wrong state.
+        durable.unsaved()
+                .pending()
+                .replaced(); // Save the whole state again, since the store may have checkpoints of the outvoted
+                             // primary's wrong state.
         durable.unsaved().inLine();
         durable.checkpointer().changedOutside();
         promoted(

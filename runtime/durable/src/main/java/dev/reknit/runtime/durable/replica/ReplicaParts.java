@@ -145,7 +145,9 @@ final class ReplicaParts implements ObjectTable.Listener {
     @Override
     public void written(Object object) {
         Marked marked = (Marked) object;
-        boolean unused = keeper().keep(marked, keeper().number(marked)); // Also detects the next write.
+        boolean unused = keeper().keep(
+                        marked,
+                        keeper().number(marked)); // Keep watching the object, so that the next write is detected too.
         if (InstanceLock.of(self).isHeldByCurrentThread()) {
             return;
         }

@@ -181,7 +181,10 @@ public final class ReplicaSet implements ObjectExtension {
         }
     }
 
-    /** A standby that cannot load is tried again when it is needed. */
+    /**
+     * Runs a task that loads state into a standby, and reports a failure. Loading is then retried when the standby is
+     * needed.
+     */
     private void prepare(Replica replica, Runnable loading) {
         try {
             loading.run();
@@ -239,8 +242,8 @@ public final class ReplicaSet implements ObjectExtension {
     }
 
     /**
-     * Runs the body on one replica. The replica replaces the proxy among the arguments, and the proxy replaces it as a
-     * result.
+     * Runs the method body on one replica. An argument that is the proxy is replaced by the replica, and a result that
+     * is the replica is replaced by the proxy.
      */
     @Nullable
     Object invoke(Replica replica, ReplicaMethod method, @Nullable Object[] arguments) throws Throwable {

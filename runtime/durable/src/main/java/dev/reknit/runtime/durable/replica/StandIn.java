@@ -60,7 +60,10 @@ public final class StandIn {
         return selfContained;
     }
 
-    /** Returns the state after the calls; null if an instance of the application might compute another one. */
+    /**
+     * Returns the state after the calls; null if an instance that the application constructs might compute a different
+     * state.
+     */
     public @Nullable Saved replay(Callable<?> construction, Saved saved) {
         return with(construction, constructed -> replay(constructed, saved));
     }
@@ -92,7 +95,8 @@ public final class StandIn {
         for (TimedCall each : saved.later()) {
             Throwable failure = replica.make(each.call(), each.millis()).failure();
             if (failure instanceof NullPointerException || failure instanceof LinkageError) {
-                return null; // The body may need something that the application sets up.
+                return null; // The method may depend on something that the application sets up, and that a stand-in
+                             // lacks.
             }
             index = each.index();
         }

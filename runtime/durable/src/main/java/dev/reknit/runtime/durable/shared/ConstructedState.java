@@ -38,7 +38,10 @@ final class ConstructedState {
     private final List<Field> fields;
     private final @Nullable Object[] initial;
 
-    /** The values right after the first recovery; null before that, and once the factory has returned. */
+    /**
+     * The field values immediately after the first recovery; null before that recovery, and again after the factory has
+     * returned.
+     */
     private @Nullable Object @Nullable [] recovered;
 
     /** An image of the constructed state, since a log of commands may begin at that state, without a checkpoint. */

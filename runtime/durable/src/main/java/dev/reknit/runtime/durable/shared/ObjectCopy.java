@@ -37,7 +37,7 @@ final class ObjectCopy {
     private final ConstructedState constructed;
     private final AtomicLong requests = new AtomicLong();
 
-    /** The value of {@link #requests} before the latest statement that found the state up to date. */
+    /** The value that {@link #requests} had before the latest SQL statement that found the state up to date. */
     private final AtomicLong confirmedRequests = new AtomicLong();
 
     private volatile DurableObject durable;
@@ -217,7 +217,7 @@ final class ObjectCopy {
     /** Rejects changes from now on, and never reloads the object again. Waits for a running call. */
     void end(String why) {
         InstanceLock lock = durable.lock();
-        lock.refuse(why); // Detects deadlocks.
+        lock.refuse(why); // Called before lock(), because refuse() detects a deadlock while it waits.
         lock.lock();
         try {
             ended = true;

@@ -81,8 +81,8 @@ final class Pins {
     }
 
     /**
-     * Runs a reload once the running getters have ended, and holds back new getters. Returns false if the wait times
-     * out.
+     * Runs a reload once the running getters have ended. New getters are blocked until the reload has ended. Returns
+     * false if the wait for the running getters times out.
      */
     boolean exclusively(long limitNanos, Runnable reload) {
         reloading = true;

@@ -44,7 +44,7 @@ final class SharedCall implements Residence.Completion {
         return rows == null ? null : rows.transaction;
     }
 
-    /** Returns whether this thread holds no connection and no row, which another call could be waiting for. */
+    /** Returns whether this thread holds neither a connection nor a row lock that another call could be waiting for. */
     boolean holdsNothing() {
         return stores.isEmpty() && OPEN.get()[0] == 1 && (unit == null || unit.outer() == null);
     }
@@ -88,7 +88,10 @@ final class SharedCall implements Residence.Completion {
         /** Whether the transaction was asked to write the images. */
         private boolean isSent;
 
-        /** Whether the images contain the state of the objects, and the database contains the state of the images. */
+        /**
+         * Whether the objects' states have been written to the images, and the images have been committed to the
+         * database.
+         */
         private boolean isCommitted;
 
         private Rows(VersionedStore store) {
@@ -146,7 +149,9 @@ final class SharedCall implements Residence.Completion {
             isCommitted = true;
         }
 
-        /** An object whose changes are not known to be committed is reloaded by its next use. */
+        /**
+         * Unlocks the objects. An object whose changes are not known to be committed is reloaded when it is next used.
+         */
         private void close() {
             try {
                 for (Locked each : objects) {

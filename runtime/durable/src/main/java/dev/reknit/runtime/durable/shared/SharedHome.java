@@ -100,7 +100,10 @@ public final class SharedHome extends StoreHome implements Viewed {
             this.type = type;
         }
 
-        /** An object with messages is not collected. */
+        /**
+         * Returns whether the object was recovered, and has neither in-doubt transactions nor outbox messages. A
+         * collected object has no messages, since an object with messages is never garbage collected.
+         */
         boolean isDrained() {
             WeakReference<Object> reference = recovered;
             Object self = reference == null ? null : reference.get();
@@ -385,7 +388,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     private boolean deleteIfUnused(Identity identity) {
         releaseIfUnused(identity);
         if (held.containsKey(identity)) {
-            return false; // Another thread is constructing it.
+            return false; // Another thread is constructing the object.
         }
         store.delete(identity.member());
         return true;

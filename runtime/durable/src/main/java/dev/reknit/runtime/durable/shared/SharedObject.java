@@ -300,7 +300,10 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     @Override
     public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean needed) {
         if (reason == CheckpointReason.ASKED && isRetained() && UndoLog.current() == null) {
-            checkpoint(reason, needed); // The caller waits for the checkpoint with the row locked.
+            checkpoint(
+                    reason,
+                    needed); // Write the checkpoint on this thread, because the caller holds the row lock while it
+                             // waits for the checkpoint.
             return CompletableFuture.completedFuture(null);
         }
         if (reason == CheckpointReason.LOG_SIZE && fileRequested.getAndSet(true)) {
@@ -330,7 +333,10 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
     }
 
-    /** Each call has committed its changes. So only those from outside of calls need a save, and no file. */
+    /**
+     * Takes a checkpoint. Each call has already committed its changes, so an idle, released or closing object only has
+     * to save the changes made outside of calls, and needs no file.
+     */
     private void checkpoint(CheckpointReason reason, boolean needed) {
         DurableObject durable = copy.durable();
         switch (reason) {

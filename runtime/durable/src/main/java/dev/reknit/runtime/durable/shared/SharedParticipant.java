@@ -54,7 +54,10 @@ final class SharedParticipant implements Participant {
         }
     }
 
-    /** The decider's row already exists, so a process that loads a prepared record waits for the outcome. */
+    /**
+     * Sends the prepared records to the database. The decider's row already exists, so a process that loads a prepared
+     * record waits for the outcome.
+     */
     @Override
     public void awaitPrepared(AtomicUnit unit) {
         try {
@@ -121,7 +124,7 @@ final class SharedParticipant implements Participant {
         journal.takeBack(unit);
     }
 
-    /** The next use of the object reloads it, and so finds the outcome. */
+    /** Does nothing: the next use of the object reloads the object, and so finds the outcome. */
     @Override
     public void doubt(AtomicUnit unit) {}
 }

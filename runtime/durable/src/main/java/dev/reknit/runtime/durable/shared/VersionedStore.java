@@ -56,7 +56,7 @@ public interface VersionedStore extends SharedStore {
      */
     record Claim(String outbox, long token, int failures) {}
 
-    /** A committed state of an object, as one statement has seen it. */
+    /** A committed state of an object, as one SQL statement has read it. */
     interface Version {
         /** Returns whether an image has this state, or one that was committed after the statement began. */
         boolean isIn(Image image);
