@@ -105,7 +105,10 @@ public abstract class HeldLocks {
         locks.forEach(to);
     }
 
-    /** Lets the next nested call set the lock timeout, because the outermost call only wraps it. */
+    /**
+     * Lets the next nested call set the lock timeout. Used when the outermost call is only a wrapper around that nested
+     * call.
+     */
     public final void delegateLimit() {
         hasLimit = false;
     }

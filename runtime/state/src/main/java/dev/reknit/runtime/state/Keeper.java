@@ -54,7 +54,10 @@ public abstract class Keeper {
     private static final Map<Long, Reference> ALL = new ConcurrentHashMap<>();
     private static final ReferenceQueue<Keeper> COLLECTED = new ReferenceQueue<>();
 
-    /** Guard updates of marks, so that clearing a flag cannot overwrite a new number. Striped by the object's class. */
+    /**
+     * The locks that guard updates of marks, so that clearing a flag cannot overwrite a new number. Striped by the
+     * object's class.
+     */
     private static final Object[] LOCKS = new Object[64];
 
     static {

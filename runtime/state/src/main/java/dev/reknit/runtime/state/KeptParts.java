@@ -98,7 +98,7 @@ final class KeptParts {
                     }
                 }
             } catch (LinkageError missing) {
-                // A field has the type of an optional dependency.
+                // Ignored: the type of a field belongs to an optional dependency that is missing.
             }
             return found;
         }

@@ -182,7 +182,7 @@ final class Libraries {
         try {
             return Stream.of(type.getDeclaredFields());
         } catch (LinkageError missing) {
-            return Stream.empty(); // A field has the type of an optional dependency.
+            return Stream.empty(); // The type of a field belongs to an optional dependency that is missing.
         }
     }
 }

@@ -164,7 +164,7 @@ final class LogScope extends Scope {
         }
     }
 
-    /** Copies the state to verify. Enclosing scopes get a newly locked durable object too: a transaction keeps it. */
+    /** Copies the state to verify. Enclosing scopes also copy a newly locked durable object, which stays locked. */
     private void expect(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
         List<DeepCopy> copies = new ArrayList<>();
         expected = copies;
@@ -356,7 +356,7 @@ final class LogScope extends Scope {
                 withTouches(ScopeTouches::report);
                 withTouches(ScopeTouches::retainReported);
             } catch (VirtualMachineError exhausted) {
-                // The scope must end. Replay repeats the unreported change, and a checkpoint finds it by comparison.
+                // Ignored: the scope must end. Replay repeats the unreported change; checkpoints compare to find it.
             }
         }
     }
@@ -402,7 +402,7 @@ final class LogScope extends Scope {
         return log;
     }
 
-    /** Reports the result of the outermost call on the object only; an enclosing call has copied a nested result. */
+    /** Reports the result if this is the outermost call on the object; an enclosing call has copied other results. */
     @Override
     public void returning(@Nullable Object result) {
         if (lock != null && heldBefore == 0) {

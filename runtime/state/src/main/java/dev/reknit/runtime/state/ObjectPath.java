@@ -58,13 +58,15 @@ record ObjectPath(@Nullable ObjectPath owner, Object step) {
         return "[" + (step instanceof Value value ? describe(value.key()) : step) + "]";
     }
 
-    /** An anonymous class has no simple name. */
+    /**
+     * Returns the simple name of a class. For an anonymous class, which has none, returns the name without the package.
+     */
     private static String name(Class<?> type) {
         String name = type.getName();
         return type.isAnonymousClass() ? name.substring(name.lastIndexOf('.') + 1) : type.getSimpleName();
     }
 
-    /** Never calls {@code toString} of an application's class. */
+    /** Describes a map key, without calling {@code toString} of an application class. */
     private static String describe(@Nullable Object key) {
         if (key instanceof String text) {
             return '"' + (text.length() > LONGEST_KEY ? text.substring(0, LONGEST_KEY) + "..." : text) + '"';

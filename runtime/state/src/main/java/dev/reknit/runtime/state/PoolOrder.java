@@ -60,7 +60,7 @@ public final class PoolOrder {
         return environment.part(PoolOrder.class, unused -> new PoolOrder());
     }
 
-    /** Adds a pool, which comes after all earlier ones. */
+    /** Adds a pool. Its connections are reserved after those of all pools added earlier. */
     public void add(Pool pool) {
         pools.add(pool);
         isUsed = true;

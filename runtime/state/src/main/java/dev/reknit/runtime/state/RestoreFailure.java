@@ -80,7 +80,7 @@ record RestoreFailure(
     }
 
     private static String list(List<RestoreFailure> damages, Function<RestoreFailure, String> describe) {
-        // A part that several calls accessed occurs several times.
+        // Remove duplicates: a part is in the list once for each call that accessed it.
         List<String> all = damages.stream().map(describe).distinct().toList();
         String listed = all.stream().limit(LISTED).collect(Collectors.joining(", "));
         return all.size() > LISTED ? listed + " and " + (all.size() - LISTED) + " more" : listed;

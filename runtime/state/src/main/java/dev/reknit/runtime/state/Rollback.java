@@ -77,8 +77,8 @@ final class Rollback {
             touched.subList(left, count).forEach(each -> contents.addAll(each.before));
             GraphSnapshot snapshot = new GraphSnapshot(
                     contents, List.of(),
-                    1); // An object count of 1 adds nothing to restored: changed objects are counted by their log
-                        // entries.
+                    1); // With an object count of 1, this snapshot adds nothing to the field "restored". Changed
+            // objects are already counted by their log entries.
             ofTouches.add(snapshot);
             restore(snapshot);
         }

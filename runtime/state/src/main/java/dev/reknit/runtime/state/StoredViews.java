@@ -9,7 +9,10 @@ import java.util.Objects;
  * Thread-safe.
  */
 final class StoredViews {
-    /** The values are weak, because a map refers to its key set. */
+    /**
+     * The underlying collection of each view. The values are weak, because a map refers to its key set, which would
+     * otherwise never be collected.
+     */
     private static final Cache<Object, Object> SOURCES = Caffeine.newBuilder()
             .weakKeys()
             .weakValues()

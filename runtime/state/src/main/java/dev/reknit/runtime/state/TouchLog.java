@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden Linkage for woven code; not part of the API.
  */
-@SuppressWarnings("overloads") // Woven code selects by descriptor.
+@SuppressWarnings(
+        "overloads") // The overloads are not ambiguous for woven code, which selects a method by its descriptor.
 public final class TouchLog {
     /** The field that marks a class whose code has these barriers. */
     private static final String MARKER = "reknit$touches";
@@ -114,7 +115,7 @@ public final class TouchLog {
     }
 
     /**
-     * An object is about to be passed to code that may write to anything reachable from it.
+     * Called before an object is passed to code that may write to anything reachable from that object.
      *
      * @param callee the receiver, or the class of a static method or constructor; null if the code has no barriers
      */

@@ -38,7 +38,7 @@ final class Touches {
 
     private final UndoLog log;
 
-    /** The last objects that were created or copied in the epoch {@link #skippedIn}, as a ring. */
+    /** A ring buffer of the objects that were most recently created or copied in the epoch {@link #skippedIn}. */
     private final @Nullable Object[] skipped = new @Nullable Object[4];
 
     /**
@@ -260,7 +260,7 @@ final class Touches {
                 && work > owners.stream().mapToLong(StateParts::cost).sum();
     }
 
-    /** The application's frame that has called the barrier. */
+    /** Describes the stack frame of the application code that called the barrier. */
     private static String place() {
         String runtime = Touches.class.getPackageName();
         return StackWalker.getInstance()

@@ -445,7 +445,7 @@ public final class UndoLog extends EntryStack {
             ending.entriesDropped();
             arrays.saveSpent();
         } catch (VirtualMachineError exhausted) {
-            // Redundant entries are harmless.
+            // Stop dropping redundant entries; keeping them is harmless.
             keepsAll = true;
         }
     }

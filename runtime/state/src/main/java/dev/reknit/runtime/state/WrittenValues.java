@@ -29,7 +29,7 @@ public interface WrittenValues {
     /** Returns whether the receiver needs a complete record of the writes, and has one so far. */
     boolean isWhole();
 
-    /** Reports a change that is covered by neither a report nor a hash. */
+    /** Reports that a change occurred that is neither reported in detail nor included in a hash. */
     void passedOver();
 
     /** Reports that the call iterates over a hash table whose order may differ on replay. */

@@ -16,7 +16,7 @@ public enum BackupFile {
     /** The manifest of one backup. */
     BACKUP(FileHeader.Kind.BACKUP);
 
-    /** The empty file by which an operator declares that a place is a repository. */
+    /** The name of the empty file that an operator creates to declare a location a backup repository. */
     public static final String INITIALIZED = "initialized";
 
     private static final Pattern STORED = Pattern.compile("\\d{20}\\.(pack|backup)(\\.(deleted|done|damaged))?");

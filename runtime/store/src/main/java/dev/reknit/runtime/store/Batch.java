@@ -56,8 +56,8 @@ final class Batch {
     }
 
     /**
-     * Empties the batch. Its first record gets the given number, and all earlier records are durable before it is
-     * written.
+     * Empties the batch. Its first record gets the given number. All earlier records will be durable before this batch
+     * is written.
      */
     void begin(long sequence) {
         first = sequence;

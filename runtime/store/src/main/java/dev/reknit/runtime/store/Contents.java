@@ -93,7 +93,10 @@ final class Contents {
         return ByteBuffer.wrap(expanded, 0, length).slice();
     }
 
-    /** An inflater detects the end of its input only when more output is requested. */
+    /**
+     * Returns whether the compressed data has ended. Requests one more byte if necessary, because an inflater detects
+     * the end of its input only when more output is requested.
+     */
     private static boolean isAtEnd(Inflater inflater) throws DataFormatException {
         return inflater.finished() || inflater.inflate(new byte[1]) == 0 && inflater.finished();
     }

@@ -31,8 +31,8 @@ public interface DataFile extends AutoCloseable {
     void force() throws IOException;
 
     /**
-     * Fsyncs the file. If a few microseconds of work remain after the disk has answered, {@code ending} runs before
-     * that work, which may still fail.
+     * Fsyncs the file. An implementation that has a few microseconds of work left after the fsync itself runs
+     * {@code ending} before that work. This method may therefore still fail after {@code ending} has run.
      */
     default void force(Runnable ending) throws IOException {
         force();

@@ -53,7 +53,7 @@ final class DiskFile implements DataFile {
         });
     }
 
-    /** Does not fsync the modification time, which would cost a second write. */
+    /** Fsyncs the file, but not its modification time, which would cost a second write. */
     @Override
     public void force() throws IOException {
         force(() -> {});

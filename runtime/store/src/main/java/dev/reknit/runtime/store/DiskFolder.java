@@ -102,8 +102,8 @@ public final class DiskFolder implements Folder {
     }
 
     /**
-     * Runs after each fsync. If the folder was deleted, writes to its open files are lost although fsync succeeds; and
-     * another process may have taken over the folder.
+     * Throws if this process no longer holds the folder. Runs after each fsync, because writes to the open files of a
+     * deleted folder are lost although fsync succeeds, and because another process may have taken over the folder.
      */
     private void checkStillOurs() throws IOException {
         lock.checkThere();

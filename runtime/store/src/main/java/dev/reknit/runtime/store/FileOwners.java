@@ -30,7 +30,8 @@ public final class FileOwners {
             return;
         }
         Path model = Objects.requireNonNull(created.toAbsolutePath().getParent());
-        // A volume may belong to root and be writable for the service's group. Its lock file then names the service.
+        // A volume may belong to root and be writable for the service's group. The owner of its lock file is then the
+        // service's user.
         if (ROOT.equals(Files.getAttribute(model, "unix:uid")) && isServiceVolume(model)) {
             model = model.resolve(FolderLock.NAME);
         }
@@ -41,7 +42,10 @@ public final class FileOwners {
         }
     }
 
-    /** In a folder with the sticky bit, such as /tmp, anybody may have created a lock file. */
+    /**
+     * Returns whether a folder has a lock file whose owner can be trusted. A folder with the sticky bit, such as /tmp,
+     * does not qualify, because any user may have created the lock file there.
+     */
     private static boolean isServiceVolume(Path folder) throws IOException {
         int sticky = 01000;
         return ((Integer) Files.getAttribute(folder, "unix:mode") & sticky) == 0

@@ -180,7 +180,7 @@ final class FolderAccess implements DirectAccess {
     }
 
     private final class Ranges implements LogRanges {
-        /** Closed cursors that have a whole segment in their windows. */
+        /** The closed cursors that still have a whole segment buffered in memory. */
         private final Map<Source, RecordCursor> buffered = new HashMap<>();
 
         private long room;

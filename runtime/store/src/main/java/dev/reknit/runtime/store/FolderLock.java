@@ -114,8 +114,8 @@ final class FolderLock {
     }
 
     /**
-     * Returns the file key of the lock file. Null on systems without file keys, which do not release locks early
-     * either.
+     * Returns the file key of the lock file, or null on a system without file keys. Such systems do not release a lock
+     * when another descriptor of the file is closed.
      */
     private static @Nullable String identity(Path folder) throws IOException {
         Object key = Files.readAttributes(folder.resolve(NAME), BasicFileAttributes.class)

@@ -26,7 +26,10 @@ final class GroupCommitQueue {
      */
     private static final int TRIES = 100;
 
-    /** How often the writer polls for work before it parks. That takes about as long as waking it would: 30 µs. */
+    /**
+     * How often the writer polls for work before it parks. The polling takes about 30 µs, as long as waking a parked
+     * thread.
+     */
     private static final int SPINS = Runtime.getRuntime().availableProcessors() == 1 ? 0 : 1_000;
 
     private static final int OVERFLOW_BYTES = 32 << 20;
@@ -57,8 +60,8 @@ final class GroupCommitQueue {
     private final long origin = System.nanoTime();
 
     /**
-     * The number of awaited records in the batch that is being filled. {@link #awaitedBefore} is that of the taken
-     * batch.
+     * The number of records that threads wait for in the batch that is being filled. {@link #awaitedBefore} is the same
+     * count for the batch that the writer has taken.
      */
     private int awaited;
 
@@ -177,7 +180,10 @@ final class GroupCommitQueue {
         }
     }
 
-    /** Offers the waiting records for staging. The writer still wakes when they are due, possibly to an empty batch. */
+    /**
+     * Offers the pending records for staging, and removes them from this queue if they are staged. The writer still
+     * wakes at their deadline, and may then find an empty batch.
+     */
     void offer(Predicate<Batch> staging) {
         lock();
         try {
@@ -256,8 +262,8 @@ final class GroupCommitQueue {
     }
 
     /**
-     * Called before the taken batch is acknowledged. Its waiting threads are expected to return, in addition to those
-     * that have arrived meanwhile.
+     * Updates the number of threads that the next batch waits for: the threads that wait for the taken batch, which are
+     * expected to append again, plus those that have arrived meanwhile. Called before the taken batch is acknowledged.
      *
      * @param nanos the duration of the fsync
      */

@@ -33,7 +33,7 @@ final class JournalRepair {
     private final boolean writes;
     private final NavigableSet<Long> own;
 
-    /** The segments that the journal has to have. */
+    /** The first positions of the segments that the journal must contain. */
     private final NavigableSet<Long> segments;
 
     private final @Nullable FileHeader typical;
@@ -278,7 +278,8 @@ final class JournalRepair {
                 extent = Math.max(extent, file.size() & -Long.BYTES);
             }
         }
-        // The key of a file follows from its id and number, so its records decrypt if the store's key is the same.
+        // A file's key is derived from its id and number. So the records can be decrypted with this new header,
+        // provided that the store's key is unchanged.
         return (typical == null || !typical.key().isEmpty() ? secrets : StoreEncryption.NONE)
                 .header(FileHeader.Kind.SEGMENT, id, first, extent);
     }
@@ -297,8 +298,8 @@ final class JournalRepair {
             return false;
         }
         if (Segments.in(other).get(0) > Collections.max(Segments.in(one))) {
-            // The other journal begins after this one ends. It is then a clone that has advanced further, unless this
-            // store has lost its newest segments.
+            // The other journal begins after this one ends. So the other journal is a clone that has advanced further,
+            // unless this store has lost its newest segments.
             return !JournalBounds.check(one).isEmpty();
         }
         for (long first : new TreeSet<>(Segments.in(one)).descendingSet()) {

@@ -58,7 +58,10 @@ final class PinnedFolder extends ReadFolder {
         }
     }
 
-    /** Each attempt opens and scans only the files and records that are new. */
+    /**
+     * Makes one attempt to pin the files, and returns whether it succeeded. Each attempt opens and scans only the files
+     * and records that are new.
+     */
     private boolean tryToPin() throws IOException {
         List<String> listed = stableNames();
         Set<String> wanted = new HashSet<>(listed);

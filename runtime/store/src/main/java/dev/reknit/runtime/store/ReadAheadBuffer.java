@@ -48,7 +48,8 @@ final class ReadAheadBuffer {
         this.file = file;
         this.end = end;
         this.bytes = (int) Math.min(bytes, end);
-        // Direct memory is freed late, which adds up when many small files are read.
+        // A small file gets a heap buffer. Direct memory is freed late, so it would accumulate when many small files
+        // are read.
         int capacity = this.bytes + overlap();
         this.buffer = end <= OVERLAP ? ByteBuffer.allocate(capacity) : ByteBuffer.allocateDirect(capacity);
     }

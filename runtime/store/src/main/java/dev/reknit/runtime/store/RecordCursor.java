@@ -119,7 +119,9 @@ final class RecordCursor {
         return new StoreCorruptException(place, Flaw.damaged(header.file(), offset, text));
     }
 
-    /** Forgets the window, which may reach into records that were not written yet. */
+    /**
+     * Discards the buffered bytes, since they may cover records that had not been written yet when the bytes were read.
+     */
     void reset() {
         loaded = start;
         if (window.capacity() > KEPT_BYTES) {

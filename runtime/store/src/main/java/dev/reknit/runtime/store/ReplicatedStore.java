@@ -53,7 +53,7 @@ public interface ReplicatedStore extends AutoCloseable {
         /** As {@link Replica#make}. */
         Outcome make(byte[] call, long millis);
 
-        /** As {@link Replica#save}. It has to follow {@link #fingerprint}. */
+        /** As {@link Replica#save}. Must be called after {@link #fingerprint}. */
         byte[] save();
 
         /** Returns a fingerprint of all changes to the state. The trial accepts no further calls afterwards. */
@@ -216,7 +216,10 @@ public interface ReplicatedStore extends AutoCloseable {
         return null;
     }
 
-    /** Releases an instance if its object was removed or nothing else refers to it, so that another can join. */
+    /**
+     * Releases the instance of an object if the object was removed or nothing else refers to the instance, so that
+     * another instance can join.
+     */
     default void vacate(Member object) {}
 
     /**

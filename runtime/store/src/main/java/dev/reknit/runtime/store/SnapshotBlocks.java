@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * to the journal.
  */
 final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
-    /** A block, plus the record that fills it, usually fits in a buffer of 1 MiB. */
+    /** The size of a block, chosen so that a block and the record that fills it usually fit in a buffer of 1 MiB. */
     private static final int BLOCK = 3 << 18;
 
     /** The number of bytes between fsyncs, large enough to amortize the fixed cost of each. */

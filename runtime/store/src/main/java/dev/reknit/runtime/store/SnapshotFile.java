@@ -12,7 +12,7 @@ final class SnapshotFile {
     /** The temporary name of a snapshot until it is durable. */
     static final String TEMPORARY = "snapshot.tmp";
 
-    /** Usually enough for the first record. */
+    /** The number of bytes to read for the first record of a snapshot, which is usually enough. */
     private static final int HEAD_BYTES = 4 << 10;
 
     private SnapshotFile() {}

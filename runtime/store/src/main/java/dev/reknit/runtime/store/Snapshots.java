@@ -46,7 +46,7 @@ public final class Snapshots {
     static Snapshots open(Folder folder, SnapshotForm form) {
         try {
             SnapshotFile.deleteTemporary(folder);
-            folder.sync(); // A snapshot's name may not be durable yet.
+            folder.sync(); // A process may have crashed before it made the name of its last snapshot durable.
             List<Long> numbers = numbers(folder);
             return new Snapshots(folder, form, numbers.isEmpty() ? 0 : numbers.get(numbers.size() - 1));
         } catch (IOException e) {

@@ -24,10 +24,16 @@ import java.util.concurrent.locks.LockSupport;
 public final class StoreCopy {
     private static final int CHUNK = 1 << 20;
 
-    /** Each pass copies only new data; the last one has to end before the store's next checkpoint. */
+    /**
+     * The maximum number of passes. Each pass copies only new data, and the last pass must end before the store's next
+     * checkpoint.
+     */
     private static final int MAX_PASSES = 500;
 
-    /** A write in progress may look like damage; real damage is the same in each scan. */
+    /**
+     * How many scans must find the same flaw before it counts as damage. A write in progress may look like damage, but
+     * real damage is the same in each scan.
+     */
     private static final int LOOKS = 5;
 
     private static final long BETWEEN_LOOKS_NANOS = 20_000_000;

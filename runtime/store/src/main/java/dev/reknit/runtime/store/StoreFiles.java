@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class StoreFiles {
-    /** Each pass copies only new data; the last one must finish before the store's next checkpoint. */
+    /**
+     * The maximum number of passes. Each pass copies only new data, and the last pass must end before the store's next
+     * checkpoint.
+     */
     private static final int MAX_PASSES = 500;
 
     private StoreFiles() {}
@@ -204,8 +207,7 @@ public final class StoreFiles {
     }
 
     /**
-     * Returns settings for appending to a log in the form of its newest segment: with the keys only if that is
-     * encrypted.
+     * Returns the settings for appending to a log. They include the keys only if the log's newest segment is encrypted.
      */
     public static FolderStoreSettings settings(Folder folder, @Nullable KeyProvider keys) throws IOException {
         long last = Collections.max(Segments.in(folder));

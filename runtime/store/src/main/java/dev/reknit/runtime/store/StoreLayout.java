@@ -24,7 +24,7 @@ public final class StoreLayout {
     /** The lock file. A process that holds the lock must not read this file, because closing it releases the lock. */
     public static final String LOCK = FolderLock.NAME;
 
-    /** The file that records the store's permission to ship to its site. */
+    /** The file that records the store's permission to ship its data to the target site. */
     public static final String TICKET = "shipping";
 
     /** The file with the id of the repository that scheduled backups go to. */
@@ -78,7 +78,10 @@ public final class StoreLayout {
         return JournalBounds.check(folder);
     }
 
-    /** Durably withdraws the journal's bounds, before the segments of a closed store are replaced. */
+    /**
+     * Durably deletes the file that states the journal's bounds. Called before the segments of a closed store are
+     * replaced.
+     */
     public static void deleteBounds(Folder folder) throws IOException {
         JournalBounds.delete(folder);
     }

@@ -6,10 +6,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens stores of one type as they are configured. Found by {@link java.util.ServiceLoader}; has a public constructor without
- * parameters.
- *
- * @apiNote SPI, for authors of extensions.
+ * Opens stores of one type as they are configured. Found by {@link java.util.ServiceLoader}; has a public constructor
+ * without parameters. @apiNote SPI, for authors of extensions.
  */
 public interface StoreProvider {
     /** Returns the value of {@code reknit.store.<name>.type} that selects this provider; {@code folder} is reserved. */
@@ -30,7 +28,8 @@ public interface StoreProvider {
     Store open(StoreSettings settings);
 
     /**
-     * Returns false if {@link #open} would create the store. Recovery asks this before it looks up a decision there.
+     * Returns false if {@link #open} would create the store. Recovery calls this method before it looks up a
+     * transaction's commit decision in the store.
      *
      * @throws StoreException if that cannot be determined
      */
@@ -63,8 +62,8 @@ public interface StoreProvider {
     }
 
     /**
-     * Reports this provider's settings that have no effect on a store, which any provider is about to open for one
-     * process.
+     * Reports those settings of this provider that have no effect on a store. Called before a provider of any type
+     * opens the store for a single process.
      *
      * @hidden Internal; not part of the API.
      */

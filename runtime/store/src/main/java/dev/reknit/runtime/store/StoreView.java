@@ -74,7 +74,10 @@ public final class StoreView implements Store {
         }
     }
 
-    /** Opens a view that replaces a store which cannot be written; {@code why} is the reason. */
+    /**
+     * Opens a view as a substitute for a store that cannot be written; {@code why} is the reason why it cannot be
+     * written.
+     */
     static StoreView of(Folder folder, StoreEncryption secrets, @Nullable StoreException why) {
         try {
             List<SegmentScan> scans = scans(folder);

@@ -51,7 +51,10 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private final List<Runnable> atEnd = new ArrayList<>();
     private final Set<String> bound = new HashSet<>();
 
-    /** Names whose bound store was shut down. The configuration would open a different, empty store for them. */
+    /**
+     * The names whose bound stores were shut down. These names must be bound again, because opening them from the
+     * configuration would yield different, empty stores.
+     */
     private final Set<String> toBindAgain = new HashSet<>();
 
     private volatile @Nullable Function<StoreSettings, @Nullable Path> redirection;

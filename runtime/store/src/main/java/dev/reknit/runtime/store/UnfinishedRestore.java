@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class UnfinishedRestore implements Folder {
-    /** "RKNITRST". */
+    /** The magic number of the restore marker: "RKNITRST" in ASCII. */
     static final long MAGIC = 0x524B4E4954525354L;
 
     private static final String MARK = Segments.name(0);
@@ -39,7 +39,8 @@ public final class UnfinishedRestore implements Folder {
             ByteBuffer magic = ByteBuffer.allocate(Long.BYTES);
             file.read(0, magic);
             if (magic.getLong(0) == StoreLayout.REPAIR_MAGIC) {
-                return ""; // After an interrupted repair, only the whole store can be replaced.
+                return ""; // The marker is that of an interrupted repair, and has no note. Only the whole store can be
+                // replaced then.
             }
             ByteBuffer note = ByteBuffer.allocate((int) Math.max(0, file.size() - Long.BYTES));
             file.read(Long.BYTES, note);
@@ -47,7 +48,7 @@ public final class UnfinishedRestore implements Folder {
         }
     }
 
-    /** Marks the folder, and pauses the workflows of its store. */
+    /** Marks the folder as being restored, and pauses the workflows of its store. */
     public void begin(String note) throws IOException {
         List<String> names = folder.list();
         if (names.contains(StoreLayout.WORKFLOWS)) {
@@ -86,7 +87,7 @@ public final class UnfinishedRestore implements Folder {
         sync();
     }
 
-    /** Lets the store be opened. */
+    /** Completes the restore and removes the marker, so that the store can be opened. */
     public void finish() throws IOException {
         folder.sync();
         JournalBounds.reset(this);

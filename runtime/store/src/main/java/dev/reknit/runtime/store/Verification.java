@@ -77,7 +77,7 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
     }
 
     /**
-     * Returns a copy without the flaw which reports that no checkpoint covers the start of the log. Used for a store
+     * Returns a copy of this result without one flaw: that no checkpoint covers the start of the log. Used for a store
      * whose packs, damaged or not, replace the pruned part of the log.
      */
     public Verification withPackedStart() {

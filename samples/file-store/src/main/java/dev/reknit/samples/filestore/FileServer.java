@@ -35,7 +35,7 @@ final class FileServer implements AutoCloseable {
         this.server = server;
     }
 
-    /** Starts on a port that is free. */
+    /** Starts the server on a free port. */
     static FileServer start(FileStore store) throws IOException {
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         FileServer server = new FileServer(store, HttpServer.create(any, 0));

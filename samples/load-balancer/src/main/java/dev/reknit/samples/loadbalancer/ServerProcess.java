@@ -41,7 +41,7 @@ final class ServerProcess implements Prices, AutoCloseable {
             throw new IOException(name + " did not start");
         }
         port = Integer.parseInt(line);
-        get("health"); // the first request loads classes
+        get("health"); // Warm up the server, whose first request is slow because it loads classes.
     }
 
     void kill() {

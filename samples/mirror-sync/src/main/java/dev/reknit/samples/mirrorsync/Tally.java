@@ -81,7 +81,7 @@ final class Tally implements Listener {
         }
     }
 
-    /** Records a failure that itself identifies the mirrors at fault. */
+    /** Records a failure if the exception itself identifies the faulty mirrors. */
     private void notice(@Nullable Throwable failure) {
         if (failure instanceof BusyException busy) {
             notice(busy.mirror(), busy);

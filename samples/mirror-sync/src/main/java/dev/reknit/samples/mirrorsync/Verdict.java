@@ -64,7 +64,10 @@ final class Verdict {
         }
     }
 
-    /** A plan with faults makes at least one file fail on all mirrors, so each of these actions must have occurred. */
+    /**
+     * Reports each expected action of Reknit that did not occur. A plan with faults makes at least one file fail on all
+     * mirrors, so each of these actions must have occurred.
+     */
     private static void missing(Tally.Counts counts, List<String> problems) {
         missing("retry", counts.retries(), problems);
         missing("failover", counts.failovers(), problems);

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the elements of a {@link TrackedConcurrentLinkedQueue}, and reports their changes. Thread-safe.
  *
- * <p>A change by another thread shifts the indexes before the report of that change invalidates the recorder. So
- * changes in progress are counted, if the queue belongs to a durable object. A change that fails remains counted, since
- * it may not have been reported.
+ * <p>A change by another thread shifts the indexes first, and invalidates the recorder only when it is reported. To
+ * detect this interval, the changes in progress are counted if the queue belongs to a durable object. A change that
+ * fails remains counted, since it may not have been reported.
  */
 final class ConcurrentNodes<E> extends SpliceSource {
     /** Changed only by this class. */

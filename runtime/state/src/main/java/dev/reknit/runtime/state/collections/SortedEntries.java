@@ -138,7 +138,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
             if (removed == null) {
                 throw new IllegalStateException();
             }
-            K key = removed.getKey(); // Read first: the removal may reuse this entry for another key.
+            K key = removed.getKey(); // Read the key before the removal, which may reuse this entry for another key.
             UndoLog log = UndoLog.current();
             contents.changing(key, log);
             entries.remove();

@@ -63,7 +63,9 @@ public final class SpliceRecorder {
         SpliceRecorder recorder = new SpliceRecorder(lock);
         source.recorder = recorder;
         source.recorderEnded();
-        recorder.size = sizeOf(collection); // Read last, so that a concurrent change invalidates the recorder.
+        recorder.size =
+                sizeOf(collection); // Read the size last, after the recorder is attached, so that a concurrent change
+        // invalidates the recorder.
         return recorder;
     }
 
@@ -105,12 +107,18 @@ public final class SpliceRecorder {
     public boolean isComplete(Object collection, InstanceLock held) {
         SpliceSource source = source(collection);
         return source != null
-                && !source.isChanging() // Checked first: any finished change has been reported by then.
+                && !source
+                        .isChanging() // isChanging() is checked first: once it returns false, every finished change has
+                // been reported.
                 && !invalid
                 && !updating
                 && lock.refersTo(held)
                 && source.recorder == this
-                && (source instanceof ConcurrentNodes || size == sizeOf(collection)); // Counting nodes is linear.
+                && (source instanceof ConcurrentNodes
+                        || size
+                                == sizeOf(
+                                        collection)); // The size of a concurrent queue is not checked, because counting
+        // its nodes takes linear time.
     }
 
     /** Returns the number of splices, which are in ascending order. */

@@ -40,7 +40,7 @@ class SpliceSource {
         }
     }
 
-    /** Releases whatever was kept for a recorder that is replaced or invalid. */
+    /** Releases the data that was kept for a recorder. Called when the recorder is replaced or invalidated. */
     void recorderEnded() {}
 
     /** Returns whether a change may have been made that is not reported yet. */

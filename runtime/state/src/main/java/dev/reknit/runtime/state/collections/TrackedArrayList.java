@@ -416,7 +416,8 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         if (before.length <= size / 16) {
             elements.spliced(from, now, before.length);
         } else {
-            elements.changedAnywhere(); // The store then compares, and skips the restored elements.
+            elements.changedAnywhere(); // The store then compares the list with its saved contents, and so does not
+            // write the restored elements again.
         }
     }
 }

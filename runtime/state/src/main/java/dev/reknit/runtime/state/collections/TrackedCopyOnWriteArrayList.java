@@ -286,7 +286,10 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         return removing(filter);
     }
 
-    /** The superclass calls the filter for each element in order, under its lock. */
+    /**
+     * Removes the elements that match a filter. Relies on the superclass calling the filter for each element in order,
+     * under the list's lock.
+     */
     private boolean removing(Predicate<? super E> filter) {
         allOut();
         UndoLog log = UndoLog.current();

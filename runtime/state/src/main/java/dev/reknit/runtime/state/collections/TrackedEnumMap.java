@@ -48,7 +48,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
 
     /** As {@link EnumMap#EnumMap(Map)}. */
     public TrackedEnumMap(Map<K, ? extends V> from) {
-        // The constructor for maps would call methods of this object.
+        // Copy to a plain EnumMap first: the superclass's constructor for a Map would call methods of this object.
         this(new EnumMap<K, V>(from));
     }
 
@@ -223,7 +223,10 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
             return has(entry.getKey());
         }
 
-        /** Copies the map: setting a removed entry stores a value without updating the size. */
+        /**
+         * Copies the whole map, because setting the value of a removed entry stores that value in the map without
+         * updating the size.
+         */
         @Override
         void saveDetached(Map.Entry<K, V> entry, UndoLog log) {
             copy(log);

@@ -428,7 +428,10 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
             return TrackedHashMap.super.values().toArray();
         }
 
-        /** The JDK does not reveal whether an entry was removed, so this sets a sentinel and looks the key up. */
+        /**
+         * Returns whether an entry still belongs to the map. The JDK does not reveal that, so this method sets the
+         * entry's value to a sentinel and looks the key up.
+         */
         @Override
         @SuppressWarnings("unchecked") // No caller ever sees the sentinel as a V.
         boolean isAttached(Map.Entry<K, V> entry) {

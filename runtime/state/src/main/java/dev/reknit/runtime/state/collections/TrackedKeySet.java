@@ -78,7 +78,7 @@ public final class TrackedKeySet<E> extends AbstractSet<E> implements Serializab
         };
     }
 
-    /** Reports no size, which other threads may change. */
+    /** Returns a spliterator that does not report an exact size, because other threads may change the size. */
     @Override
     public Spliterator<E> spliterator() {
         return Spliterators.spliterator(this, Spliterator.DISTINCT | Spliterator.NONNULL | Spliterator.CONCURRENT);

@@ -101,7 +101,8 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
     }
 
     /**
-     * Logs each element after the operator has run: the operator may change the list, and the JDK writes regardless.
+     * Logs each element after the operator has run. The operator may change the list, and the JDK stores the operator's
+     * result even then.
      */
     @Override
     public void replaceAll(UnaryOperator<E> operator) {

@@ -167,7 +167,10 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         Objects.requireNonNull(function);
         UndoLog log = UndoLog.current();
         V present = isEmpty() ? null : super.get(key);
-        if (log != null || present == null) { // Earlier releases log present keys too; hashes must match.
+        if (log != null
+                || present
+                        == null) { // In a scope, log a present key too, as earlier releases did: the hashes of the undo
+            // log must match theirs.
             contents.putting(key, log);
         }
         if (present != null) {
@@ -229,14 +232,14 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
         Objects.requireNonNull(function);
-        // The superclass is not used: if the function removes the key, the JDK sets the value of whichever entry has
-        // taken its place in the tree, before it detects the modification.
+        // The superclass's replaceAll is not used. If the function removes the key, that method sets the value of the
+        // entry that has taken the key's place in the tree, and only then detects the modification.
         Iterator<K> witness = super.navigableKeySet().iterator();
         for (Map.Entry<K, V> each : entrySet()) {
             each.setValue(function.apply(each.getKey(), each.getValue()));
         }
         if (witness.hasNext()) {
-            witness.next(); // throws if the last call changed the map
+            witness.next(); // Throws if the last call of the function has changed the map.
         }
     }
 

@@ -38,7 +38,10 @@ public final class WrappedObjects extends ObjectOutputStream {
         }
     }
 
-    /** Returns whether this thread is searching, in which case {@code writeReplace} must return the object itself. */
+    /**
+     * Returns whether this thread is searching for wrapped objects, in which case {@code writeReplace} must return the
+     * object itself.
+     */
     public static boolean isAsked() {
         return ASKED.get();
     }

@@ -165,7 +165,7 @@ public final class StagedFolder implements Folder {
                 .toList();
     }
 
-    /** Finishes a commit that has begun. Each step is a rename, and is skipped if its result is there. */
+    /** Finishes a commit that has begun. Each step is a rename, and is skipped if it has already been done. */
     public static void finishInterrupted(Folder store) throws IOException {
         List<String> steps = steps(store);
         if (steps == null) {
@@ -265,7 +265,7 @@ public final class StagedFolder implements Folder {
         return new ArrayList<>(files.keySet());
     }
 
-    /** Nothing has to be durable before the commit. */
+    /** Does nothing, because staged files need not be durable before the commit. */
     @Override
     public void sync() {}
 

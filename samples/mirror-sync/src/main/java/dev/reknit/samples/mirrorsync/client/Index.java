@@ -21,7 +21,7 @@ public final class Index {
     /** Copies one file. */
     @FunctionalInterface
     interface Copier {
-        /** Whether the file is there now. */
+        /** Copies the file, and returns whether it is now in the target folder. */
         boolean copy(Entry entry) throws IOException;
     }
 

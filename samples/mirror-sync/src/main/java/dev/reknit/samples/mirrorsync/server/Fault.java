@@ -1,6 +1,6 @@
 package dev.reknit.samples.mirrorsync.server;
 
-/** A way to misbehave. */
+/** A way in which a mirror misbehaves. */
 public enum Fault {
     /** Half of the body arrives, then nothing more. */
     STALL("stalled"),

@@ -2,7 +2,7 @@ package dev.reknit.samples.mirrorsync.server;
 
 import org.jspecify.annotations.Nullable;
 
-/** Decides what mirrors do to requests. Safe for use by several threads. */
+/** Decides which faults the mirrors inject into requests. Safe for use by several threads. */
 @FunctionalInterface
 public interface Faults {
     /**
