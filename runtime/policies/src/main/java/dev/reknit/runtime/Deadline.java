@@ -64,10 +64,8 @@ public final class Deadline {
         if (remainingNanos(environment) == Watch.NEVER) {
             return NONE;
         }
-        long now = environment
-                .clock()
-                .nanoTime(); // Read the clock before the remaining time, so that a pause between the two readings
-                             // cannot make the deadline later.
+        // Read the clock before the remaining time, so that a pause in between cannot make the deadline later.
+        long now = environment.clock().nanoTime();
         return new Deadline(environment, now + Math.min(remainingNanos(environment), Watch.LONGEST));
     }
 

@@ -150,8 +150,8 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
             thread = null;
             boolean ignored = Thread.interrupted();
         }
-        uncount(); // Decrement the count before completing, so that a waiting thread never sees a finished attempt that
-                   // is still counted.
+        // Decrement before completing, so that a waiting thread never sees a finished attempt that is still counted.
+        uncount();
         if (failure == null) {
             complete(value);
         } else {

@@ -43,7 +43,7 @@ public final class GeneratedClasses {
         return name.startsWith("$Proxy", Math.max(name.lastIndexOf('.'), name.lastIndexOf('/')) + 1);
     }
 
-    // Returns whether a name contains {@code $$}, other than as part of Scala's {@code $$anon}. Uses a plain loop,
+    // Returns whether a name contains "$$", other than as part of Scala's "$$anon". Uses a plain loop,
     // because the weaver calls this method while classes are being loaded.
     private static boolean hasDoubleDollar(String name) {
         int at = name.indexOf("$$");

@@ -66,8 +66,7 @@ public final class Stages {
         }
     }
 
-    @SuppressWarnings(
-            "unchecked") // The cast is safe, because the caller received the stage with the type of this value.
+    @SuppressWarnings("unchecked") // The caller received the stage with the type of this value.
     private static CompletableFuture<@Nullable Object> completable(CompletableFuture<?> future) {
         return (CompletableFuture<@Nullable Object>) future;
     }
