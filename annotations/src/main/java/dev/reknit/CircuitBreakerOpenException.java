@@ -64,7 +64,9 @@ public final class CircuitBreakerOpenException extends FaultToleranceException {
         };
     }
 
-    /** The method, such as {@code Mirror.fetch(String)}, or the {@linkplain CircuitBreaker#name() name} of the breaker. */
+    /**
+     * The method, such as {@code Mirror.fetch(String)}, or the {@linkplain CircuitBreaker#name() name} of the breaker.
+     */
     public String breaker() {
         return breaker;
     }
@@ -80,8 +82,9 @@ public final class CircuitBreakerOpenException extends FaultToleranceException {
     }
 
     /**
-     * Returns the last failure that the breaker has recorded. It belongs to an earlier call, and is not the
-     * {@linkplain #getCause() cause}, so that handlers of causes do not take it for the outcome of this one.
+     * Returns the last failure that the breaker has recorded. That failure belongs to an earlier call. It is not set as
+     * the {@linkplain #getCause() cause}, so that code that inspects causes does not mistake it for the outcome of the
+     * rejected call.
      *
      * @return null if the breaker was forced open or has seen only slow calls, and after deserialization
      */

@@ -32,9 +32,9 @@ public @interface Classify {
     Class<? extends Classifier>[] value() default {};
 
     /**
-     * The name of a method of this class that takes an exception or a result, and returns whether the callee failed. It
-     * sees the outcomes and causes of its parameter's type, may be overloaded, and wins over the classifiers. Example:
-     * {@code failIf = "isOutage"}.
+     * The name of a method of this class that takes an exception or a result, and returns whether the callee failed.
+     * The method is called for the outcomes and causes that match its parameter type. It may be overloaded, and takes
+     * precedence over the classifiers. Example: {@code failIf = "isOutage"}.
      */
     String failIf() default "";
 

@@ -3,8 +3,9 @@ package dev.reknit;
 /** Determines whether a {@link Journaled} call waits for the fsync of its journal entry. */
 public enum Durability {
     /**
-     * Returns after the entry is fsynced. Concurrent calls share one fsync: if the previous fsync served several calls,
-     * this one waits for as many, but at most for half the duration of an fsync, and at most 0.2 ms.
+     * Returns after the entry is fsynced. Concurrent calls share one fsync. If the previous fsync served several calls,
+     * the next fsync is delayed until the same number of calls is waiting. The delay is at most half the duration of an
+     * fsync, and at most 0.2 ms.
      */
     SYNC,
 

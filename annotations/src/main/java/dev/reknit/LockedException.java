@@ -13,7 +13,7 @@ public final class LockedException extends FaultToleranceException {
      * Creates the exception.
      *
      * @param policy the simple name of the annotation
-     * @param message the method, the lock, who has it, and what to do
+     * @param message names the method, the lock and its holder, and suggests a remedy
      * @param cause the exception of the method or of the lock store, or null
      */
     public LockedException(String policy, String message, @Nullable Throwable cause) {

@@ -15,8 +15,8 @@ public final class NoMajorityException extends FaultToleranceException {
     /**
      * Creates the exception.
      *
-     * @param message who answered what
-     * @param answers each answer, in the order in which they came
+     * @param message lists the instances and their answers
+     * @param answers all answers, in the order of arrival
      */
     public NoMajorityException(String message, List<Answer> answers) {
         super("Redundant", message, lastFailure(answers));

@@ -45,8 +45,8 @@ public @interface RateLimit {
     ChronoUnit windowUnit() default ChronoUnit.SECONDS;
 
     /**
-     * The shortest time between two permitted calls, in {@link #minSpacingUnit()}; 0 or more, 0 for none. Where it is
-     * not 0, a call that passes the limit reads the clock and takes a lock.
+     * The shortest time between two permitted calls, in {@link #minSpacingUnit()}; 0 or more, 0 for none. With a value
+     * above 0, each call that the limit admits also reads the clock and takes a lock.
      */
     @InUnit("minSpacingUnit")
     long minSpacing() default 0;

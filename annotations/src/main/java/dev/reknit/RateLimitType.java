@@ -4,9 +4,10 @@ package dev.reknit;
 public enum RateLimitType {
     /**
      * Fixed windows, each of which permits {@link RateLimit#value()} calls. The first window begins with the first
-     * call; an expired window is replaced when a call finds its permits used up. A call is rejected only if that many
-     * were permitted within the last {@link RateLimit#window()}. At a window boundary, up to twice the limit can pass
-     * within one window length. This is the cheapest type: it reads no clock while permits last.
+     * call; an expired window is replaced when a call finds its permits used up. A call is rejected only if the full
+     * number of calls was permitted within the last {@link RateLimit#window()}. At a window boundary, up to twice the
+     * limit can pass within one window length. This is the cheapest type, because it does not read the clock while
+     * permits remain.
      */
     FIXED,
 

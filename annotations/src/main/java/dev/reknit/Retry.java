@@ -59,11 +59,11 @@ public @interface Retry {
     ChronoUnit delayUnit() default ChronoUnit.MILLIS;
 
     /**
-     * How long after the start of the call a retry may still begin, in {@link #durationUnit()}. 0 means no limit. A
-     * retry whose wait would end later is not begun. Where it is not 0, it must be greater than {@link #delay()}.
+     * How long after the start of the call a retry may still begin, in {@link #durationUnit()}. 0 means no limit; any
+     * other value must be greater than {@link #delay()}. A retry is not made if its wait would end after this time.
      *
-     * <p>While it has its default of three minutes, the clock starts when the first attempt fails, since reading it
-     * earlier would cost every call that succeeds; any other value is measured from the start of the first attempt.
+     * <p>The default of three minutes is measured from the failure of the first attempt, since reading the clock
+     * earlier would slow down every successful call. Any other value is measured from the start of the first attempt.
      *
      * <p>Code within the call reads the time left with {@code dev.reknit.runtime.Deadline.remaining()}. The deadline of
      * an enclosing call limits retries in the same way.
@@ -133,8 +133,8 @@ public @interface Retry {
     double budgetFloor() default 10;
 
     /**
-     * The maximum random deviation of each wait as a share of that wait; 0 to 1. Above 0, it replaces {@link #jitter()}.
-     * Example: with {@code jitterRatio = 0.25}, a wait of 8 seconds takes 6 to 10.
+     * The maximum random deviation of each wait as a share of that wait; 0 to 1. Above 0, it replaces
+     * {@link #jitter()}. Example: with {@code jitterRatio = 0.25}, a wait of 8 seconds takes 6 to 10.
      */
     double jitterRatio() default 0;
 

@@ -9,9 +9,9 @@ public enum Strategy {
     ROUND_ROBIN,
 
     /**
-     * Of two random instances, the one with fewer calls in progress. A slow instance gets fewer calls, and no instance
-     * is overloaded because it has just become the least loaded (Mitzenmacher, <cite>The Power of Two Choices in
-     * Randomized Load Balancing</cite>, 2001).
+     * Picks two instances at random, and selects the instance with fewer calls in progress. A slow instance gets fewer
+     * calls, and no instance is flooded merely because it has just become the least loaded (Mitzenmacher, <cite>The
+     * Power of Two Choices in Randomized Load Balancing</cite>, 2001).
      */
     LEAST_LOADED,
 

@@ -185,7 +185,10 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return from == null ? List.of() : ClassIndex.resources(from, path);
     }
 
-    /** Records that a class got new members when it was loaded. Every retransformation must keep them. */
+    /**
+     * Records that a class got new members when it was loaded. Every retransformation of the class must keep these
+     * members.
+     */
     void wovenAtLoad(String name) {
         wovenAtLoad.add(name);
     }

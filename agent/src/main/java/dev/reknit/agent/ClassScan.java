@@ -44,7 +44,7 @@ final class ClassScan {
         this.loader = loader;
     }
 
-    /** Scans whatever has to be known before a class is woven. */
+    /** Scans the locations whose classes must be known before the given class is woven. */
     void before(String name, RawClassFile raw, ClassLoader from, @Nullable ProtectionDomain domain, Options options) {
         if (!options.scan().isEmpty()) {
             scanConfigured(name, options);

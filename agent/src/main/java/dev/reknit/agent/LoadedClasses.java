@@ -21,7 +21,8 @@ final class LoadedClasses {
     }
 
     /**
-     * Makes the existing class loaders delegate Reknit's classes to the home loader, like those that are loaded later.
+     * Makes the class loaders that are already loaded delegate Reknit's classes to the loader that defines Reknit.
+     * Class loaders that are loaded later get the same change.
      */
     void askHomeFirst() {
         for (Class<?> each : jvm.getAllLoadedClasses()) {

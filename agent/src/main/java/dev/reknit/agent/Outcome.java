@@ -61,8 +61,8 @@ final class Outcome {
     }
 
     /**
-     * Logs a warning only if it concerns a rule, an annotation that was not applied, or saved state. Warnings about
-     * rules are included because a rule is not written beside the code that it affects.
+     * Logs a weaving problem as a warning, but only if it concerns a rule, an annotation that was not applied, or saved
+     * state. Problems with rules are logged because a rule is not written beside the code that it affects.
      */
     private void doubtful(ClassLoader loader, Problem problem, ClassReport of) {
         for (String each : of.rules()) {

@@ -78,9 +78,10 @@ final class Place {
     }
 
     /**
-     * Adds the classes of a package and below it. A class folder may be the home or root directory, so the search
-     * skips names such as {@code .git} and class files of other packages, and leaves a top-level directory after
-     * {@link #MAX_MISSES} entries in a row that are no package. That also ends a loop of symbolic links.
+     * Adds the classes of a package and its subpackages. A class folder may be as large as the home or root directory,
+     * so the search skips names such as {@code .git} and class files whose package does not match their path. It also
+     * abandons a top-level directory after {@link #MAX_MISSES} consecutive entries that are not packages (misses),
+     * which ends any loop of symbolic links.
      *
      * @return the number of misses that are still allowed
      */
@@ -134,7 +135,7 @@ final class Place {
                 jar.close();
             }
         } catch (IOException onlyRead) {
-            // Safe to ignore, because the jar was only read.
+            // The failure is safe to ignore, because the jar was only read.
         }
     }
 

@@ -13,9 +13,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures writes outside of scopes, by a woven and an unwoven class. The differences are tenths of a nanosecond, and
- * the machine's speed drifts by more than that within seconds. The processes are therefore short, and {@code run.sh}
- * alternates them many times.
+ * Measures writes outside of checkpointed calls (scopes), by a woven and an unwoven class. The differences are tenths
+ * of a nanosecond, and the machine's speed drifts by more than that within seconds. The benchmark processes are
+ * therefore short, and {@code run.sh} alternates them many times.
  */
 @Warmup(iterations = 3, time = 200, timeUnit = TimeUnit.MILLISECONDS)
 @Measurement(iterations = 2, time = 200, timeUnit = TimeUnit.MILLISECONDS)

@@ -5,7 +5,10 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
-/** A scope around a call that does nothing, and around one that writes one field of a small object and fails. */
+/**
+ * Measures the cost of a rollback scope for two calls: an empty call, and a call that writes one field of a small
+ * object and then fails.
+ */
 public class StateScopeBenchmark extends StateBenchmark {
     @Param({"Plain", "ByHand", "Reknit", "ReknitQuiet", "Kryo", "Fory", "JavaSerialization", "Narayana"})
     public String by = "";

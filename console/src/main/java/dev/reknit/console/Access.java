@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Decides which requests are served. Loopback alone would admit other users of the machine, and web sites that rebind
- * their name to it.
+ * Decides which requests are served. Listening only on the loopback interface is not enough: it would admit other users
+ * of the machine, and web sites that rebind their DNS name to the loopback address.
  *
  * <p>The token in the printed address is exchanged for a cookie. Browsers send cookies to every port of a host, so the
  * pages and the cookie have a random path, which other local servers do not know.

@@ -23,7 +23,7 @@ record Response(int status, String type, byte[] body) {
         return new Response(200, "application/json", Json.of(value).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns a file of the pages; no other resource can be named. */
+    /** Returns a static file of the web pages. The name cannot select any other class path resource. */
     static Response file(String name) throws IOException {
         Matcher file = FILE.matcher(name);
         try (InputStream in = file.matches() ? Response.class.getResourceAsStream("web/" + name) : null) {

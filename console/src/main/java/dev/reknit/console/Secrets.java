@@ -51,7 +51,7 @@ public final class Secrets {
 
     /** Masks the credentials of URLs, bearer tokens and {@code password=…} in a text, and truncates a long one. */
     public static String mask(String text) {
-        // The margin lets a URL that crosses the limit be recognized.
+        // Masks twice as much text as is kept, so that a URL that crosses the length limit is still recognized.
         String start = text.substring(0, Math.min(text.length(), 2 * MAX_LENGTH));
         String masked = URL.matcher(start).replaceAll(url -> Matcher.quoteReplacement(Redaction.of(url.group())));
         masked = HEADER.matcher(masked).replaceAll("$1" + MASK);

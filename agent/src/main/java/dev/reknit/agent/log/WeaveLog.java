@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delays the events of weaving until the application has started its log. Initializing SLF4J while a class loads, or
- * before Spring Boot has configured it, would change how the application logs. An event waits until the application has
- * used SLF4J, and a warning or error also until the log accepts it; at most for half a minute, or until exit.
- * Thread-safe.
+ * before Spring Boot has configured it, would change how the application logs. An event is queued until the application
+ * has used SLF4J; a warning or error is also held until the log accepts it. No event is delayed for more than half a
+ * minute, or beyond the exit of the JVM. Thread-safe.
  */
 public final class WeaveLog {
     private static final long SETTLING_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -137,10 +137,8 @@ public final class WeaveLog {
             while (!isDue(next)) {
                 LockSupport.parkNanos(GLANCE_NANOS);
             }
-            var unused =
-                    Thread
-                            .interrupted(); // clears the interrupt flag that end() has set, so that logging is not
-                                            // interrupted
+            // Clears the interrupt flag that end() has set, so that logging is not interrupted.
+            var unused = Thread.interrupted();
             if (slf4jUsed || isWarning(next.event()) || !ending) {
                 Environment.system().publish(next.event());
             }

@@ -42,7 +42,7 @@ final class ClassCopier {
         for (String name = original; name != null; name = names.next()) {
             files.push(renamed(name, names));
         }
-        // The nested classes first, since linking the class may look for them.
+        // Defines the nested classes first, since linking the outer class may load them.
         Class<?> last = template;
         for (byte[] each : files) {
             last = define(each);

@@ -26,7 +26,7 @@ final class VavrBook implements Book {
         try {
             orders = changed(ids, amount, true);
         } catch (Rejected expected) {
-            // Nothing was assigned.
+            // No rollback is needed, because the changed map was never assigned to the field.
         }
     }
 

@@ -11,9 +11,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.zip.CRC32C;
 
 /**
- * The lower bound: the least code that makes the records of several threads durable with one fsync. A thread that finds
- * no write in progress writes for all. It reads nothing back, wraps around at the end of the file, and does not survive
- * an interrupt.
+ * A minimal journal that makes the records of several threads durable with one fsync, as a lower bound for the other
+ * contenders. A thread that finds no write in progress writes the records of all threads. The journal reads nothing
+ * back, wraps around at the end of the file, and does not survive an interrupt.
  */
 final class ByHandJournal implements Journal {
     private static final int FILE_BYTES = 128 << 20;

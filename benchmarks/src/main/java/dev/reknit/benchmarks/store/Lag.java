@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class Lag implements AutoCloseable {
     private static final int TYPE = 1;
 
-    /** The interval for polling the durable position, which leaves the cores to the working threads. */
+    /** The interval for polling the durable position. Pausing between polls leaves the cores to the working threads. */
     private static final long LOOK_NANOS = 50_000;
 
     private final DiskFolder folder;

@@ -131,7 +131,10 @@ public final class RestoreCommand extends RepositoryCommand {
         }
     }
 
-    /** A backup of a damaged store is restored only on request, and never over other data. */
+    /**
+     * Returns the backup to restore. A backup of a damaged store is restored only on request, and never over other
+     * data.
+     */
     private Backup sound(BackupRepository backups, List<Backup> all) {
         Backup backup = choice.last(backups, all);
         if (backup.hasDamagedStore() && !missed(backup).isEmpty() && (replace || !choice.isExplicit())) {
@@ -166,7 +169,7 @@ public final class RestoreCommand extends RepositoryCommand {
                 arguments.keys());
         Path folder = place.pathIfAny();
         Backup chosen = choice.before(all).orElse(all.get(0));
-        // Files at the destination are likely newer than those of an earlier backup.
+        // Other files at the destination are kept, because they are likely newer than the files of an earlier backup.
         boolean keepsOthers = path.isEmpty() && hasOtherFiles(folder);
         Backup beside = keepsOthers || !path.isEmpty() ? chosen : ofWholeFolder(backups, chosen);
         boolean hasOthers = path.isEmpty() && hasFiles(backups, beside, "");

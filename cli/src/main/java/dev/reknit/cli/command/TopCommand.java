@@ -96,7 +96,7 @@ public final class TopCommand implements Callable<Integer> {
                 process.countSuccesses(false);
             }
         } catch (IOException gone) {
-            // A process that has ended counts nothing anyway.
+            // The failure is ignored, because counting need not be disabled in a process that has ended.
         }
     }
 

@@ -30,7 +30,10 @@ final class ConsoleDifference {
     private final Set<ConsoleJson> changes = new LinkedHashSet<>();
     private final Set<List<Long>> visited = new HashSet<>();
 
-    /** A path, which is rendered only if it has a change. It ends at a secret. */
+    /**
+     * A path within the state. Its text is built only if a change is found there. A path is not extended below a
+     * secret.
+     */
     private record Place(@Nullable Place parent, Supplier<String> label, boolean isSecret) {
         Place child(Supplier<String> name, boolean secret) {
             return isSecret ? new Place(this, () -> "", true) : new Place(this, name, secret);

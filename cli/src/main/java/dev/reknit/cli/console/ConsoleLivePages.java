@@ -89,7 +89,7 @@ record ConsoleLivePages(ConsoleProgram program) {
                 .filter(each -> ConsoleRates.id(each).equals(id))
                 .findFirst()
                 .orElseThrow(() -> new CannotException("There is no guarded method " + id + "."));
-        // Overloads share their observations, under the tag of their meters.
+        // All overloads of a method share one set of observations, whose subject is the method tag of their meters.
         Predicate<String> isOwn = subject ->
                 method.numbers().keySet().stream().anyMatch(each -> each.contains("{method=\"" + subject + "\""));
         return summary(method).with("view", method).with("reliability", reliability(isOwn));

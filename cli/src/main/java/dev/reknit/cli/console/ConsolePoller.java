@@ -7,7 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Repeats a reading on its own thread, so that a frozen process or a slow disk blocks no page. Thread-safe. */
+/**
+ * Polls a data source on a dedicated thread, so that a frozen process or a slow disk does not block any page.
+ * Thread-safe.
+ */
 final class ConsolePoller<T> implements AutoCloseable {
     /** The minimum ratio of a pause to the duration of a reading, which limits the load on the source. */
     private static final int IDLE_FACTOR = 3;

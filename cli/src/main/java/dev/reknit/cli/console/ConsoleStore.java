@@ -37,8 +37,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that the console browses. Its index is kept between requests, until a page asks for a newer one or the
- * application deletes a file that it needs. Requests take turns, which bounds the memory in use.
+ * A store that the console browses. The store's index is cached between requests, until a page asks for a newer index
+ * or the application deletes a file that the index needs. Requests run one at a time, which bounds the memory in use.
  */
 final class ConsoleStore implements AutoCloseable {
     private static final int PAGE = 50;
@@ -52,7 +52,10 @@ final class ConsoleStore implements AutoCloseable {
     private volatile @Nullable String encounteredDamage;
     private long generation = -1;
 
-    /** Empty unless processes share the store, in which case each object has its own journal. */
+    /**
+     * The location of each object of a store that several processes share, in which each object has its own journal.
+     * Empty for any other store.
+     */
     private final NavigableMap<Identity, StorePlace> shared = new TreeMap<>(Identity.ORDER);
 
     private @Nullable Folder files;

@@ -113,7 +113,10 @@ public final class Holdings {
         return all;
     }
 
-    /** Returns a lazy stream by name, then by key. It skips damaged blocks, which {@link #damage} then reports. */
+    /**
+     * Returns a lazy stream of all objects, sorted by name and then by key. The stream skips damaged blocks, which
+     * {@link #damage} then reports.
+     */
     public Stream<StoredObject> all() {
         return from(new Identity("", null));
     }
@@ -215,7 +218,10 @@ public final class Holdings {
         }
     }
 
-    /** Like {@link #named}, but returns an identity that is named after the number if the object is unknown. */
+    /**
+     * Like {@link #named}, but returns a placeholder identity such as {@code object 12} if no object with the number is
+     * known.
+     */
     Identity identity(long number) {
         return Objects.requireNonNullElseGet(named(number), () -> new Identity("object " + number, null));
     }

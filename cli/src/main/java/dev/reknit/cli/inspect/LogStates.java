@@ -39,7 +39,7 @@ final class LogStates {
         final StateTree tree;
         long position;
 
-        /** Null unless the previous commit was shown. */
+        /** The paths of the objects in this state; null unless the previous commit was shown. */
         @Nullable
         ChangePaths paths;
 

@@ -17,11 +17,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of an object that a command shows, and where it comes from.
+ * The state of an object that a command shows, and the origin of that state.
  *
- * @param checkpoint the file that it starts from; null if it starts from a pack or the log
- * @param commits how many commits of the log follow that file
- * @param pendingCommands how many acknowledged calls it lacks, because only the application can replay them
+ * @param checkpoint the checkpoint file on which the state is based; null if it is based on a pack or the log
+ * @param commits the number of commits in the log that follow that file
+ * @param pendingCommands the number of acknowledged calls that the state lacks, because only the application can replay
+ *     them
  */
 public record ObjectState(
         Identity identity,

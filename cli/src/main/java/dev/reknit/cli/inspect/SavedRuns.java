@@ -63,7 +63,10 @@ public final class SavedRuns implements RunReader {
                         .anyMatch(each -> !each.summary().run().state().hasEnded());
     }
 
-    /** Returns whether the next start will hold back the unfinished runs. */
+    /**
+     * Returns whether the store is a copy or was restored from a backup, in which case its unfinished runs will be
+     * paused when the application next starts.
+     */
     private static boolean isRestored(Store store) {
         try {
             Folder files = store.files();

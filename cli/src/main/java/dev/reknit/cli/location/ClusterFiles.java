@@ -29,7 +29,10 @@ public final class ClusterFiles {
                         + ", which this command does not read. " + REMEDY;
     }
 
-    /** Describes the members in a folder that has no store; null if there are none. */
+    /**
+     * Returns the message for a folder that holds the files of a cluster member instead of a store; null if the folder
+     * has no such files.
+     */
     public static @Nullable String instead(Path folder) {
         return members(folder).isEmpty() ? null : "it has the files of a cluster member. " + REMEDY;
     }

@@ -17,7 +17,7 @@ public final class Scratch {
         void run(Path folder) throws IOException;
     }
 
-    /** Passes a private path that does not exist yet, and deletes it afterwards. */
+    /** Runs the work with a private temporary path that does not exist yet, and deletes that path afterwards. */
     public static void with(Work work) throws IOException {
         Path above = Files.createTempDirectory("reknit-restore");
         try {

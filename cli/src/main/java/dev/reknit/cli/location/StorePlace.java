@@ -53,7 +53,7 @@ public record StorePlace(Location location) {
         return mark < 0 ? toString() : new StorePlace(text().substring(0, mark)) + text().substring(mark);
     }
 
-    /** Returns this, or throws if no store can be at such a URL. */
+    /** Returns this location, or throws if it is a URL that cannot hold a store. */
     StorePlace supported() {
         locator();
         return this;

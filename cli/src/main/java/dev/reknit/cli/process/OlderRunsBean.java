@@ -9,7 +9,10 @@ import java.lang.reflect.UndeclaredThrowableException;
 import javax.management.ReflectionException;
 import org.jspecify.annotations.Nullable;
 
-/** Uses the default method for an operation that the application's version of Reknit does not have. */
+/**
+ * Wraps the workflow bean of an application. If the application's version of Reknit lacks an operation, the wrapper
+ * calls the interface's default method instead.
+ */
 record OlderRunsBean(WorkflowsMXBean remote) implements InvocationHandler {
     static WorkflowsMXBean tolerating(WorkflowsMXBean remote) {
         return (WorkflowsMXBean) Proxy.newProxyInstance(

@@ -33,7 +33,7 @@ public final class GoodCopies implements AutoCloseable {
      */
     private static final int MAX_COMPLETE = 3;
 
-    /** Every store that a restore or a copy has written has this file. */
+    /** The name of the file that is present in every store that a restore or a copy has written. */
     private static final String COPY_ID = "copy-id";
 
     private final List<Copy> copies = new ArrayList<>();
@@ -109,7 +109,7 @@ public final class GoodCopies implements AutoCloseable {
                     add(new Copy(backup.number(), state.files(), !backup.hasDamagedStore(), isCertain), store);
                 }
             } catch (StoreException damaged) {
-                // An older backup may be readable.
+                // Skip this unreadable backup; an older backup may still be readable.
             }
         }
     }

@@ -84,7 +84,7 @@ final class RepairAttempt {
         this.pendingRemovals = PendingRemovals.take(folder, RepositoryArguments.orNone(keys));
     }
 
-    /** Keeps the store's packs, and salvages those that no copy has. */
+    /** Plans a repair that keeps the store's own packs, and salvages the damaged packs that no copy can replace. */
     RepairPlan withOwnPacks() throws IOException {
         restoreFiles(0);
         StoreIndex index = index();
@@ -118,7 +118,10 @@ final class RepairAttempt {
         return finishRollback();
     }
 
-    /** Takes the packs and the older files of a copy. Returns null if the journal does not reach back to them. */
+    /**
+     * Plans a repair that uses the packs and the older files of a copy. Returns null if the journal does not reach back
+     * to these packs.
+     */
     @Nullable
     RepairPlan withPacksOf(GoodCopies.Copy copy) throws IOException {
         List<String> files = copy.files().list().stream()
@@ -273,7 +276,11 @@ final class RepairAttempt {
         return matches[0];
     }
 
-    /** An object keeps its key when its class is renamed. A removed predecessor with that key has a lower number. */
+    /**
+     * Returns whether a checkpoint header belongs to the owner. The keys must match, but the names may differ if the
+     * class was renamed. A checkpoint of an earlier, removed object with the same key is recognized by its lower
+     * number.
+     */
     private static boolean isCheckpointOf(
             Identity owner, CheckpointDirectory.@Nullable Entry entry, CheckpointHeader header) {
         return Objects.equals(header.identity().key(), owner.key())

@@ -46,7 +46,10 @@ public record StoreRestoration(
         @Nullable Predicate<Identity> object,
         @Nullable KeyProvider keys) {
 
-    /** Each byte is written, verified, and read for the objects. */
+    /**
+     * The multiple of the backup's size that the progress display expects to be transferred. Each byte is written,
+     * verified, and read again to check the objects.
+     */
     private static final int PASSES = 4;
 
     /**

@@ -161,7 +161,10 @@ public final class State {
         return "[" + brief(resolved(key)) + "]";
     }
 
-    /** Formats a node on one line: a value as it is, anything else as its type and the values in it. */
+    /**
+     * Formats a node on one line. A plain value is shown as it is; any other node is shown as its type and the values
+     * that it contains.
+     */
     public String brief(StateNode node) {
         if (node instanceof StateNode.Value plain) {
             boolean quoted = plain.value() instanceof String && plain.type().equals("String");

@@ -20,7 +20,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Runs Bucket4j's blocking requests on a few threads, so that every back end has a deadline and blocks no stage. */
+/**
+ * Runs Bucket4j's blocking requests on a few dedicated threads, so that requests to any back end can time out, and
+ * asynchronous methods do not block.
+ */
 final class BucketStore implements RateLimitStore {
     private static final int THREADS = 8;
     private static final int MAX_EXHAUSTED = 10_000;

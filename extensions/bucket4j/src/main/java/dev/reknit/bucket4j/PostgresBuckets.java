@@ -49,7 +49,7 @@ final class PostgresBuckets {
                 .build();
     }
 
-    /** Called after each request. */
+    /** Deletes the rows of idle buckets if a cleanup is due. Called after each request. */
     void removeIdleIfDue() {
         if (requests.getAndIncrement() % REQUESTS_PER_CLEANUP != 0) {
             return;

@@ -133,7 +133,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
         try {
             transaction.registerSynchronization(begun);
         } catch (RollbackException timedOut) {
-            // The commit reports the timeout.
+            // Ignored here, because the commit will report the timeout.
         }
         return begun;
     }
@@ -303,7 +303,8 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
                 return null;
             }
             if (source != database && !isUser) {
-                return () -> {}; // A needless branch would cost a two-phase commit, or fail for a pool without XA.
+                // Enlist nothing: a needless branch would force a two-phase commit, or fail for a pool without XA.
+                return () -> {};
             }
             return pools.reserve(source, isAtomic, database.tables()::prepareOnce);
         }

@@ -84,8 +84,8 @@ public final class Connections implements AutoCloseable {
     }
 
     /**
-     * Returns an instance that borrows connections from a pool, but keeps one in reserve. Callers may wait for a store
-     * or lock while they hold all other connections of the pool.
+     * Returns an instance that borrows connections from a pool, but keeps one connection in reserve. The reserve is
+     * needed because callers may wait for a store or lock while they hold all other connections of the pool.
      */
     public static Connections reserved(DataSource pool) {
         return of(pool, 1);

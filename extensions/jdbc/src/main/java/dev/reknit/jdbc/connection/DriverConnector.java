@@ -31,7 +31,7 @@ public final class DriverConnector {
             properties.setProperty("password", password);
             secrets.add(password);
         }
-        // Frees the thread of an abandoned login. Statements get their own timeouts.
+        // The socket timeout frees the thread of an abandoned login. Statements get their own timeouts.
         if (url.startsWith("jdbc:postgresql:")) {
             properties.setProperty("socketTimeout", "30");
         } else if (url.startsWith("jdbc:mysql:")) {

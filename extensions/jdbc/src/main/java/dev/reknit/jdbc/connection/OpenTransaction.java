@@ -50,7 +50,7 @@ public final class OpenTransaction implements AutoCloseable {
         this.idleMillis = idleMillis;
     }
 
-    /** Waits until this thread may hold a connection; false if that takes too long. Preserves an interrupt. */
+    /** Waits until this thread may hold a connection. Returns false on a timeout. Preserves the interrupt flag. */
     public boolean awaitPermit(long nanos) {
         if (PERMITTED.get() == null && Semaphores.await(connections.holders(), nanos)) {
             PERMITTED.set(this);
@@ -130,7 +130,10 @@ public final class OpenTransaction implements AutoCloseable {
         }
     }
 
-    /** PostgreSQL needs no statement here: the first lock sets its options, and fails on a standby. */
+    /**
+     * Prepares the connection for a new transaction. PostgreSQL needs no statement here, because the first locking
+     * statement sets the transaction's options, and fails on a standby.
+     */
     private Connection begin(Session used, long nanos) throws SQLException {
         Connection connection = used.begin(nanos, used.dialect() == Dialect.MYSQL);
         if (used.dialect() == Dialect.MYSQL) {
@@ -182,7 +185,7 @@ public final class OpenTransaction implements AutoCloseable {
         }
     }
 
-    /** Returns whether the connection is still usable. */
+    /** Ends the transaction and releases its connection. Returns whether the connection is still usable. */
     private boolean end(boolean isUsable) {
         lock.lock();
         try {

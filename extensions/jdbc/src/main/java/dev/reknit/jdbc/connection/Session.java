@@ -19,7 +19,7 @@ final class Session {
 
     private Session(Connection connection) throws SQLException {
         this.connection = connection;
-        this.dialect = Dialect.of(connection); // Also makes a lazy proxy connect.
+        this.dialect = Dialect.of(connection); // Reading the dialect also makes a lazy proxy open its connection.
         this.autoCommit = connection.getAutoCommit();
         this.networkTimeout = connection.getNetworkTimeout();
     }

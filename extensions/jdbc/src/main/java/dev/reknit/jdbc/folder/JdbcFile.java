@@ -17,7 +17,7 @@ public final class JdbcFile implements DataFile {
     private final JdbcFolder folder;
     private final long number;
 
-    /** The end of what was written, apart from zeros; -1 while it is not known. */
+    /** The end position of the written data, not counting zeros; -1 while it is unknown. */
     private long written;
 
     private long savedSize;

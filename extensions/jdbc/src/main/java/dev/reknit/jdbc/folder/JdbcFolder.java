@@ -116,7 +116,7 @@ public final class JdbcFolder implements RemoteFolder {
                 lease.close();
             }
         } catch (IOException expiresByItself) {
-            // The failure to open the folder is the one to report.
+            // Ignored, because the caller reports the original failure to open the folder.
         }
     }
 

@@ -134,7 +134,10 @@ public final class LeaseKeeper {
         renewLater();
     }
 
-    /** Renews the leases of stores, and fails those whose lease or writes are lost. */
+    /**
+     * Renews the leases of stores. Marks a store as failed if it has lost its lease, or if the server has lost its
+     * writes.
+     */
     private static void renew(Leases leases, List<HeldLease> held, long millis) throws IOException {
         Database database = leases.database();
         String expires = "expires = " + database.now() + " + " + millis;

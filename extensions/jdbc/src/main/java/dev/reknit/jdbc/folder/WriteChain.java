@@ -48,7 +48,10 @@ public final class WriteChain {
     /** Guarded by {@link #turn}. */
     private @Nullable Write pending;
 
-    /** The predecessor of the current write, the same for all attempts. Guarded by {@link #turn}. */
+    /**
+     * The previous write that the current write checks for. It is the same for all attempts of the current write.
+     * Guarded by {@link #turn}.
+     */
     private LastWrite checked;
 
     /** Guarded by this. */
@@ -196,7 +199,8 @@ public final class WriteChain {
                                     + ", which took over when this one's lease had expired. Run only one of them, or raise the lease"),
                     StoreCode.DATABASE_LEASE_LOST.at(place, holder));
         } else if (current == null || !write.precedes(current)) {
-            database.dialect().checkPrimary(connection); // A standby may still catch up.
+            // Throws on a standby, which may lack the writes only because it lags.
+            database.dialect().checkPrimary(connection);
             failForLostWrites();
             return false;
         }
@@ -270,7 +274,7 @@ public final class WriteChain {
         database.environment().publish(StoreCode.DATABASE_AVAILABLE.at(place));
     }
 
-    /** Returns only if all accepted writes are committed. */
+    /** Throws unless all accepted writes are committed. */
     void checkAvailable() throws IOException {
         checkNotFailed();
         checkNotSuspended();

@@ -31,7 +31,10 @@ public final class JdbcLeaseStore implements LeaseStore {
     private final Map<Grant, Leases.Row> held = new ConcurrentHashMap<>();
     private final AtomicLong highest = new AtomicLong();
 
-    /** The highest token before the last failure, which a failover may have lost. */
+    /**
+     * The highest token seen before the last failure. A failover may have lost that token, so later tokens must exceed
+     * it.
+     */
     private volatile long floor;
 
     private record Grant(String name, long token) {}

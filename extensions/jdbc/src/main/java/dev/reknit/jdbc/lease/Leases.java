@@ -27,7 +27,10 @@ public record Leases(Database database) {
     /** A lease is renewed this many times within its length. */
     public static final int RENEWALS = 3;
 
-    /** How long the next process waits for one that has exited cleanly, but without closing its stores. */
+    /**
+     * How long the next process waits for the lease of a process that has exited cleanly, but without closing its
+     * stores.
+     */
     public static final long LAST_MILLIS = 1_500;
 
     /** The timeout for releasing a lease. */
@@ -38,7 +41,7 @@ public record Leases(Database database) {
      */
     private static final String LOCKS = "l";
 
-    /** The row whose token is at least that of every deleted lock. */
+    /** The name of the row whose token is at least as high as the token of every deleted lock. */
     private static final String FLOOR = "floor";
 
     private static final int MAX_MYSQL_NAME_BYTES = 3_000;
@@ -56,8 +59,8 @@ public record Leases(Database database) {
     /**
      * Takes a lease if it is free.
      *
-     * @param who the holder of this one acquisition
-     * @param replacing the token of a holder that is known to have ended; -1 if none is
+     * @param who the holder, which is unique to this acquisition
+     * @param replacing the token of a holder that is known to have ended; -1 if there is no such holder
      * @return the current lease, which may have another holder
      */
     public Row take(String name, Holder who, long millis, long replacing) throws IOException {

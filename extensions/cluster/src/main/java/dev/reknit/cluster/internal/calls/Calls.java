@@ -91,7 +91,8 @@ public final class Calls {
             if (!state.isFormed(settings)) {
                 throw RequestException.retryable("the first start needs all members");
             }
-            // The leader adds the secrets, since a caller that lags may not know of the upgrade.
+            // The leader adds each call's UUID secret, since a lagging caller may not know that the protocol was
+            // upgraded.
             node.checkLeads();
             if (!clock.isReady()) {
                 throw RequestException.retryable("the leader has not compared its clock with the others yet");

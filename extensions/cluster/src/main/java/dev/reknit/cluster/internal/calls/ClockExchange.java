@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Reads the clocks of the other members into a {@link ClusterClock}, and reports if this member's is wrong. */
+/** Reads the clocks of the other members into a {@link ClusterClock}, and reports if this member's clock is wrong. */
 public final class ClockExchange {
     /**
      * The number of consecutive skewed rounds before the skew is reported. A single reading can be wrong after a
@@ -62,7 +62,9 @@ public final class ClockExchange {
         return clock.millis();
     }
 
-    /** Returns whether the clocks of a majority were read. Asked only once the cluster has formed. */
+    /**
+     * Returns whether the clocks of a majority of the members have been read. Called only after the cluster has formed.
+     */
     boolean isReady() {
         if (!ready) {
             ready = answered.size() >= node.peers().size() / 2;
@@ -70,7 +72,10 @@ public final class ClockExchange {
         return ready;
     }
 
-    /** Starts a round without waiting for it, and returns whether any member has ever answered. Not thread-safe. */
+    /**
+     * Starts a round of clock readings without waiting for the answers, and returns whether any member has ever
+     * answered. Not thread-safe.
+     */
     public boolean exchange() {
         long skew = wall.getAsLong() - clock.millis();
         skewedRounds = Math.abs(skew) > ClusterClock.TOLERANCE_MILLIS ? skewedRounds + 1 : 0;

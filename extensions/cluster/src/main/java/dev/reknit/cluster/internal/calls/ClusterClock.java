@@ -19,7 +19,7 @@ public final class ClusterClock {
     private final LongSupplier monotonic;
     private final LongSupplier lastCall;
 
-    /** By member, its time of day minus the monotonic clock. */
+    /** For each member, the difference between its time of day and the local monotonic clock. */
     private final Map<String, Long> offsets = new HashMap<>();
 
     private volatile long[] sorted = {};

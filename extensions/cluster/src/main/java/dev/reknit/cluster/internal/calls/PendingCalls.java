@@ -34,12 +34,12 @@ public final class PendingCalls implements ReplicatedState.Listener {
     private volatile Consumer<Command.Decide> proposals = any -> {};
 
     /**
-     * A call that was sent, or is about to be.
+     * A call that was sent, or is about to be sent.
      *
-     * @param number identifies it within this process, however often it is sent
-     * @param made completes when this process has its outcome
-     * @param since when it began, by {@link System#nanoTime}
-     * @param isSent whether an earlier attempt has sent it
+     * @param number identifies the call within this process, and stays the same when the call is resent
+     * @param made completes when this process has the outcome of the call
+     * @param since the {@link System#nanoTime} at which the call began
+     * @param isSent whether an earlier attempt has sent the call
      */
     record Pending(long number, CompletableFuture<Made> made, long since, boolean isSent) {
         Pending again() {
@@ -157,7 +157,7 @@ public final class PendingCalls implements ReplicatedState.Listener {
         return own(call) != null;
     }
 
-    /** Sets how the proposals of this member reach the log. */
+    /** Sets the function that appends this member's proposals to the log. */
     public void proposeBy(Consumer<Command.Decide> append) {
         proposals = append;
     }

@@ -54,7 +54,10 @@ final class QuorumReads {
         this.connections = connections;
     }
 
-    /** Returns an entry at or after every call that has returned by now. The future fails if no majority answers. */
+    /**
+     * Returns a future of a log entry that is at or after the entry of every call that has returned so far. The future
+     * fails if no majority answers.
+     */
     CompletableFuture<TermIndex> end() {
         CompletableFuture<TermIndex> mine;
         synchronized (this) {

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
-/** Waits until this member has applied all calls that have returned anywhere. Thread-safe. */
+/** Lets a read wait until this member has applied all calls that have returned on any member. Thread-safe. */
 public final class Reads {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -42,7 +42,10 @@ public final class Reads {
         this.quorum = new QuorumReads(settings, node, connections);
     }
 
-    /** Waits for the calls that have returned, unless that was done since this member started. */
+    /**
+     * Waits until this member has applied all calls that have returned, unless it has already caught up once since it
+     * started.
+     */
     public void awaitOnce(String method) {
         if (!caughtUp) {
             awaitNewest(method);
@@ -59,7 +62,10 @@ public final class Reads {
         return Math.max(seen.get(), node.machine().applied().getIndex());
     }
 
-    /** Waits for the calls of this process, and for those of others that are older than {@code maxReadAge}. */
+    /**
+     * Waits until this member has applied the calls of this process, and the calls of other processes that are older
+     * than {@code maxReadAge}.
+     */
     public void awaitRecent(String method) {
         if (freshUntilNanos - System.nanoTime() > 0) {
             await(seen.get(), method);
@@ -69,7 +75,7 @@ public final class Reads {
     }
 
     /**
-     * Waits for all calls that have returned by now.
+     * Waits until this member has applied all calls that have returned so far.
      *
      * @param method the method that is about to read, for messages
      * @throws NoQuorumException if the wait times out
@@ -135,7 +141,10 @@ public final class Reads {
         }
     }
 
-    /** Returns false after the deadline, an interrupt, or the closing of this member. */
+    /**
+     * Returns whether the caller may keep waiting: false if the deadline has passed, the thread is interrupted, or this
+     * member is closed.
+     */
     public boolean mayWait(long deadline) {
         return deadline - System.nanoTime() > 0
                 && !connections.isClosed()

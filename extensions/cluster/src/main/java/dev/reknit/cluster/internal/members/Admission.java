@@ -92,8 +92,8 @@ public final class Admission {
     }
 
     /**
-     * Takes the next step for a listener. A listener has given no votes or acknowledgements that count, so it restarts
-     * with an empty log after any failure.
+     * Takes the next step towards membership for a non-voting member (listener). A listener's votes and
+     * acknowledgements never count, so it can safely restart with an empty log after any failure.
      */
     private void listen(List<Report> all) throws IOException {
         Report own = reports.own();
@@ -237,7 +237,8 @@ public final class Admission {
                 .peer()
                 .equals(own.peer())) {
             membership.checkAddress(own.peer());
-            // Existing data may come from an earlier cluster, whose members must not mix with this one's.
+            // Existing data may come from an earlier cluster. A new generation number keeps the members of that cluster
+            // out of the new cluster.
             boolean succeeds =
                     own.hasFormerStore() && all.stream().allMatch(each -> each.protocol() >= Protocol.REMOVAL);
             node.enter(true, succeeds ? System.currentTimeMillis() : 0);

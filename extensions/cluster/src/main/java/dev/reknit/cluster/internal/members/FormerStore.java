@@ -168,7 +168,10 @@ public final class FormerStore {
         return !reconciled && !isEmpty() && state.protocol() >= Protocol.REMOVAL;
     }
 
-    /** Reports the objects that the cluster has not taken over. This member must have caught up. */
+    /**
+     * Reports the objects of this store that the cluster has not imported. This member must have caught up with the log
+     * first.
+     */
     public synchronized void reconcile(Consumer<Command> log) {
         if (!needsReconciling()) {
             return;
@@ -218,7 +221,7 @@ public final class FormerStore {
         }
     }
 
-    /** Erases the objects that the cluster has imported and removed since. */
+    /** Erases from this store the objects that the cluster has imported and later removed. */
     public void eraseRemoved() {
         List<Member> removed;
         synchronized (state) {

@@ -26,7 +26,7 @@ public final class Health {
     private final Monitor monitor;
     private volatile Progress progress;
 
-    /** The place of a call that hangs while this member executes it for a proposal. */
+    /** The place (log position) of a call that hangs while this member executes it to propose its outcome. */
     private volatile long hangingCall = Decisions.NONE;
 
     /** The state machine that {@link #progress} describes. A restarted server has a new one. */
@@ -41,7 +41,7 @@ public final class Health {
         this.progress = new Progress(tolerance);
     }
 
-    /** Takes a sample. Runs {@code resign} if this member leads and its disk hangs. */
+    /** Samples this member's progress. Runs {@code resign} if this member is the leader and its disk hangs. */
     public void update(List<Report> all, Runnable resign) throws IOException {
         Machine machine = node.machine();
         if (sampled != machine || node.member() == null) {
@@ -67,8 +67,8 @@ public final class Health {
             monitor.resolved(ClusterCode.CLUSTER_MEMBER_STALLED);
             return;
         }
-        // Ratis does not report that it cannot store a vote, or a snapshot from the leader. On a disk that hangs, the
-        // probe would hang too.
+        // Probe the disk, because Ratis does not report a failure to store a vote or a snapshot from the leader. Skip
+        // the probe if the disk may be hanging, since the probe would hang too.
         String diskFailure = wasStalled || node.waitsForDisk() ? null : node.probeDisk();
         if (diskFailure != null) {
             node.suspend(diskFailure);

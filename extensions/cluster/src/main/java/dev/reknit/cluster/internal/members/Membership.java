@@ -73,9 +73,9 @@ public final class Membership {
         service.on(Request.LEAD, from -> handOver(from.readUTF()));
     }
 
-    // ---- any member; each throws RequestException
+    // ---- operations on any member; each may throw RequestException
 
-    /** Asks a leader once to admit this member. */
+    /** Sends the leader a single request to admit this member. */
     void apply(Peer leader) {
         Peer self = node.self();
         var unused = Futures.join(
@@ -148,7 +148,7 @@ public final class Membership {
                 + settings.name() + ".member");
     }
 
-    // ---- the leader
+    // ---- operations on the leader
 
     private synchronized byte[] admit(Peer applicant, boolean byOperator) throws IOException {
         node.checkLeads();
@@ -245,7 +245,7 @@ public final class Membership {
         return Wire.NOTHING;
     }
 
-    /** Transfers the leadership if possible, which spares the others an election timeout. */
+    /** Transfers the leadership if possible, so that the other members need not wait for an election timeout. */
     public void resign() {
         if (!node.leads()) {
             return;

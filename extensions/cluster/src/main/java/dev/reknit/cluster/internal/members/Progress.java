@@ -28,7 +28,7 @@ final class Progress {
      * Takes a sample of log indexes.
      *
      * @param applied the last entry that this member has applied
-     * @param committed the last entry that it is known to need
+     * @param committed the last entry that this member is known to have to apply
      * @param leader the last entry that the leader has applied, or {@link #UNKNOWN}
      */
     void sample(long applied, long committed, long leader, long nowNanos) {

@@ -84,7 +84,10 @@ public final class Reports {
         return node.leader() == null ? Role.CANDIDATE : Role.FOLLOWER;
     }
 
-    /** Asks this member, the voters, and configured members that were never admitted. Sorted by name. */
+    /**
+     * Returns the reports of this member, the voters, and the configured members that were never admitted, sorted by
+     * name.
+     */
     public List<Report> all() {
         Map<String, Peer> byName = new TreeMap<>();
         for (String each : settings.members().keySet()) {
@@ -160,7 +163,7 @@ public final class Reports {
         }
     }
 
-    /** Returns whether a majority of some members is running and has a vote. */
+    /** Returns whether a majority of the given members is running and can vote. */
     boolean haveMajority(Collection<Peer> peers) {
         return of(peers).stream().filter(Report::votes).count() > peers.size() / 2;
     }

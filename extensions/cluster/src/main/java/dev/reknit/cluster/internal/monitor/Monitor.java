@@ -216,12 +216,12 @@ public final class Monitor {
                 new ClusterEvent.Renewed(store, member, code.with(values).text()));
     }
 
-    /** Ends a condition, so that its next occurrence is published again. */
+    /** Marks a problem as resolved, so that its next occurrence is published again. */
     public void resolved(ClusterCode code) {
         troubles.remove(code);
     }
 
-    /** Publishes a notice, unless it repeats the previous one with its code. */
+    /** Publishes a notice, unless its text equals that of the previous notice with the same code. */
     public void reportProblem(Notice notice) {
         String what = notice.text();
         if (!what.equals(troubles.put(notice.condition(), what))) {

@@ -105,7 +105,7 @@ public final class ClusterObjects {
                 used(replica);
                 return result;
             } catch (ReplicatedState.ObjectRemoved meanwhile) {
-                // The call had no effect.
+                // The object was removed before the call was applied, so the call had no effect and is sent again.
             }
         }
     }
@@ -173,7 +173,8 @@ public final class ClusterObjects {
             }
         }
         if (stuck(replica, method, isRead) != null) {
-            reads.awaitNewest(method); // The call may have been skipped.
+            // Catch up and check again: the call that stopped the object may have been skipped.
+            reads.awaitNewest(method);
             ObjectState.Stuck stuck = stuck(replica, method, true);
             if (stuck != null) {
                 throw new StateRecoveryException(method + " was not called: " + stuck, stuck.why());
@@ -194,7 +195,10 @@ public final class ClusterObjects {
         return object == null ? null : object.stuck();
     }
 
-    /** Creates the object unless it exists. The first initial state in the log counts. */
+    /**
+     * Creates the object unless it exists. If several members offer an initial state, the first state in the log is
+     * used.
+     */
     private void create(Replica replica, String method) {
         while (state.find(replica.member()) == null) {
             calls.awaitFormed(state, method);

@@ -27,7 +27,8 @@ public final class Compaction {
     private final boolean usesStandIns;
 
     /**
-     * Until this time, this member waits for members that are still starting before it replays calls from a snapshot.
+     * The deadline until which this member waits for other members that are still starting. After the deadline, it
+     * replays the calls from a snapshot itself.
      */
     private final long waitUntilNanos;
 
@@ -54,7 +55,7 @@ public final class Compaction {
         compact(ObjectState::isPassive, false);
     }
 
-    /** Compacts an object if it is passive, as far as a stand-in can. */
+    /** Folds the calls of a passive object into its state, as far as a stand-in can execute them. */
     public void compact(ObjectState object) {
         if (state.test(object, ObjectState::needsCompaction)) {
             var unused = stateOf(state.view(object));
@@ -85,7 +86,10 @@ public final class Compaction {
         }
     }
 
-    /** Runs on the thread that applies the log. It loads no class, since an initializer may wait for that thread. */
+    /**
+     * Compacts the objects that need it, on the thread that applies the log. This method loads no class, since a class
+     * initializer may be waiting for that thread.
+     */
     private void compactLastCalls() {
         for (ObjectState each : state.changed(ObjectState::needsCompaction)) {
             var unused = replay(state.view(each));

@@ -62,7 +62,7 @@ public final class Comparison {
     private final StateTransfers transfers;
     private final Monitor monitor;
 
-    /** The hashes of the same entry as {@link #own}, by member. */
+    /** The hashes that each member has reported for the log entry that {@link #own} describes. */
     private final Map<Peer, Hashes> known = new TreeMap<>(Comparator.comparing(Peer::name));
 
     /** Cached hashes, keyed by the identity of the encoded state, so that unchanged objects are not hashed again. */

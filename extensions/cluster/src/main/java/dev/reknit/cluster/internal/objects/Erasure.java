@@ -129,7 +129,8 @@ public final class Erasure {
         if (snapshots.index() < next) {
             snapshots.write();
         }
-        if (node.leads()) { // A follower that still needs these entries would be sent the whole snapshot.
+        // Wait before purging: a follower that still needs these entries would be sent the whole snapshot.
+        if (node.leads()) {
             long deadline = System.nanoTime() + settings.answerTimeout().toNanos();
             boolean unused = reads.await(() -> !reads.mayWait(deadline)
                     || reports.all().stream().noneMatch(each -> each.votes() && each.applied() < next - 1));

@@ -154,7 +154,10 @@ public final class Outcomes implements Calls.OutcomeWaits {
         }
     }
 
-    /** Waits until the instance holds the calls up to a place, has stopped, or an outcome has arrived. */
+    /**
+     * Waits until the instance has executed the calls up to a place, until it has stopped, or until the given outcome
+     * has arrived.
+     */
     private void await(Member key, long place, @Nullable CompletableFuture<?> outcome, String method) {
         long timeout = settings.timeout().toNanos();
         long deadline = System.nanoTime() + timeout;
@@ -242,7 +245,10 @@ public final class Outcomes implements Calls.OutcomeWaits {
                         ClusterCode.CLUSTER_OUTCOME_UNAVAILABLE.with(Messages.text(each.object()), each.gap())));
     }
 
-    /** Lets the others copy the states that only this member can compute, before it stops. The time is limited. */
+    /**
+     * Lets the other members copy the states that only this member can compute, before this member stops. Waits only
+     * for a limited time.
+     */
     public void handOver() {
         if (node.leader() != null && state.protocol() >= Protocol.OUTCOMES) {
             Futures.await(

@@ -16,7 +16,10 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 
 /** Decides when this member writes a snapshot, and purges the log behind it. Thread-safe. */
 public final class Snapshots {
-    /** The log kept before a snapshot for members that lag, unless the snapshot is larger. */
+    /**
+     * The number of log bytes that are kept before a snapshot, for members that lag. If the snapshot is larger, its
+     * size is used instead.
+     */
     private static final long RETAINED_BYTES = 16 << 20;
 
     private static final long BRIEF_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -50,7 +53,7 @@ public final class Snapshots {
             write();
         } else {
             compaction.compactSmall();
-            purgeBehindLatest(); // The latest snapshot may be from the last shutdown.
+            purgeBehindLatest(); // The latest snapshot may have been written at the last shutdown, without a purge.
         }
     }
 
@@ -83,8 +86,8 @@ public final class Snapshots {
     }
 
     /**
-     * Deletes the closed segments that end at or before an entry, as far as the latest snapshot covers them. One at a
-     * time, since Ratis reports a second purge as done while the first is still deleting.
+     * Deletes the closed segments that end at or before an entry, as far as the latest snapshot covers them. Purges run
+     * one at a time, since Ratis reports a second purge as done while the first is still deleting.
      */
     synchronized void purge(long upTo) {
         RaftServer.Division member = node.member();

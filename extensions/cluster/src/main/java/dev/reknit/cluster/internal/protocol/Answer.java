@@ -14,7 +14,10 @@ import java.util.List;
  *     command, prefixed by its length
  */
 public record Answer(long index, byte[] result) {
-    /** A longer result of a call in a batch is left out, so that all fit into one message. */
+    /**
+     * The size limit for the result of one call in a batch. A longer result is omitted, so that all results fit into
+     * one message.
+     */
     private static final int MAX_JOINED_BYTES = 1 << 20;
 
     /** Joins the results of the commands of a batch. */
@@ -26,7 +29,7 @@ public record Answer(long index, byte[] result) {
         });
     }
 
-    /** Splits it into one answer for each command of its entry. */
+    /** Splits this answer into one answer for each command of its log entry. */
     public List<Answer> split(int calls) {
         if (calls == 1) {
             return List.of(this);

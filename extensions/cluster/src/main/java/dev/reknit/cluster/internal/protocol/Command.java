@@ -18,10 +18,10 @@ public sealed interface Command {
     /**
      * A journaled call.
      *
-     * @param tokens the fencing tokens of its caller's locks: it is applied only if they are still held
+     * @param tokens the fencing tokens of the caller's locks; the call is applied only if these locks are still held
      * @param process identifies the caller's process
-     * @param number of the call in that process; unchanged when it is sent again
-     * @param millis its time, which the leader replaces by its own
+     * @param number the number of the call in that process; unchanged when the call is sent again
+     * @param millis the time of the call, which the leader replaces with its own time
      * @param call the encoded method and arguments
      */
     record Call(long[] tokens, UUID process, long number, long millis, Member object, byte[] call) implements Command {

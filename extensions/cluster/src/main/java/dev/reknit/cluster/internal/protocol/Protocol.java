@@ -16,7 +16,7 @@ public final class Protocol {
 
     public static final int NEWEST = OUTCOMES;
 
-    /** How far the time of a call may be from the clock of a member that is not an outlier. */
+    /** The maximum difference between the time of a call and the clock of any member whose clock is not an outlier. */
     public static final long CLOCK_TOLERANCE_MILLIS = 2_000;
 
     private Protocol() {}

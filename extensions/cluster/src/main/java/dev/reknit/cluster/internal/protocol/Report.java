@@ -8,20 +8,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A member's status, as it reports it to the others.
+ * The status that a member reports to the other members.
  *
- * @param applied the last entry that it has applied
- * @param peersIndex the entry that lists the {@code peers}
- * @param hasFormerStore whether it has a store from before it was replicated
- * @param configured its configured list of members
- * @param problem empty if there is none
- * @param peers the voting members, as far as it knows; none if it is new
- * @param batched as {@code ReplicatedState.batched}; negative from a release without batches
- * @param protocol the newest {@link Protocol} version that it supports
- * @param generation distinguishes a recovered cluster from its predecessors: the time at which it was founded from
- *     existing data, otherwise 0. {@link #NO_GENERATION} for a member without a log
- * @param stopped whether its server is stopped, so that empty {@code peers} do not mean that it is new
- * @param listeners the non-voting members, as far as it knows
+ * @param applied the last entry that the member has applied
+ * @param peersIndex the index of the entry that lists the {@code peers}
+ * @param hasFormerStore whether the member has a store from before it was replicated
+ * @param configured the member's configured list of members
+ * @param problem the member's current problem; empty if there is none
+ * @param peers the voting members, as far as the member knows; empty if the member is new
+ * @param batched the value of {@code ReplicatedState.batched}; negative if the member's release does not support
+ *     batches
+ * @param protocol the newest {@link Protocol} version that the member supports
+ * @param generation distinguishes a recovered cluster from its predecessors: the time at which the cluster was founded
+ *     from existing data, otherwise 0. {@link #NO_GENERATION} for a member without a log
+ * @param stopped whether the member's server is stopped, in which case empty {@code peers} do not mean that the member
+ *     is new
+ * @param listeners the non-voting members, as far as the member knows
  */
 public record Report(
         Peer peer,

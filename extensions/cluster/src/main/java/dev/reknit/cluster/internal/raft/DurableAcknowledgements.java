@@ -5,7 +5,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
-/** Lets a follower acknowledge exactly the entries that are on its disk. */
+/** Ensures that a follower acknowledges exactly the entries that are durable on its disk. */
 record DurableAcknowledgements(Disk disk) {
     /** The log files of this member. */
     @FunctionalInterface

@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
 /** Adapts a {@link ReplicatedState} to Ratis: passes it the committed entries, and writes and reads its snapshots. */
 public final class Machine extends BaseStateMachine {
     /**
-     * Calls stay in memory until the next snapshot. One is due after this many bytes of entries, or the size of the
-     * last snapshot if that is more.
+     * The number of entry bytes after which a snapshot is due; if the last snapshot is larger, its size is used
+     * instead. The limit bounds memory use, because calls stay in memory until the next snapshot.
      */
     private static final long UNSAVED_BYTES = 32 << 20;
 
@@ -204,7 +204,7 @@ public final class Machine extends BaseStateMachine {
         advance();
     }
 
-    /** For {@link Node#fetchCommitIndex}. */
+    /** Returns an empty reply. Queries are used only by {@link Node#fetchCommitIndex}. */
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);

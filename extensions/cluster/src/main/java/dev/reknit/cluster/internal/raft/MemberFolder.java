@@ -29,7 +29,7 @@ public final class MemberFolder implements AutoCloseable {
     private static final String GENERATION = "generation";
     private static final String FENCED = "fenced";
 
-    /** The largest entry, and the space that Ratis preallocates behind it. */
+    /** The size of a disk probe: the largest log entry, plus the space that Ratis preallocates after that entry. */
     private static final int PROBE_BYTES = RatisSettings.MAX_BYTES + (1 << 20);
 
     private final ClusterSettings settings;

@@ -104,7 +104,8 @@ public final class Node implements AutoCloseable {
     public synchronized void start() throws IOException {
         tryStart();
         if (damage != null) {
-            tryStart(); // A full disk looks like damage if space was freed before the probe.
+            // Try again: a full disk looks like damage if space was freed before the disk was probed.
+            tryStart();
         }
     }
 
@@ -297,7 +298,10 @@ public final class Node implements AutoCloseable {
                 || (any != null && any.getInfo().getLifeCycleState().isClosingOrClosed());
     }
 
-    /** Ratis 3.3.0 ignores a membership change that arrives together with a log truncation, until it is restarted. */
+    /**
+     * Returns whether Ratis has missed a membership change. Ratis 3.3.0 ignores a change that arrives together with a
+     * log truncation, until the server is restarted.
+     */
     public boolean hasMissedMembers() {
         Roster applied = machine.roster();
         RaftServer.Division member = member();
@@ -534,8 +538,9 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Replaces Ratis's connections to a member at once. Ratis would give each old one three seconds to finish its
-     * streams, and keep using them meanwhile. An interrupt skips that wait.
+     * Replaces Ratis's connections to a member at once. Ratis would give each old connection three seconds to finish
+     * its streams, and keep using it meanwhile. This method skips that wait by interrupting the thread that closes the
+     * connections.
      */
     public void reconnect(Peer back) {
         RaftServer running = server;

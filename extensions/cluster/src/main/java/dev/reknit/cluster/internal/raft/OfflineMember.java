@@ -40,8 +40,8 @@ import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
- * Reads a stopped member's newest intact snapshot and the log behind it, without the application's classes. The commit
- * index is not stored, so every entry counts: any of them may have been acknowledged.
+ * Reads a stopped member's newest intact snapshot and the log entries after it, without the application's classes. The
+ * commit index is not stored, so every entry is applied: any of them may have been acknowledged.
  */
 public final class OfflineMember {
     private final Path storage;

@@ -40,7 +40,8 @@ public final class RatisSettings {
         RaftServerConfigKeys.setStorageDir(to, List.of(folder.toFile()));
         GrpcConfigKeys.Server.setHost(to, bind.getHostString());
         GrpcConfigKeys.Server.setPort(to, bind.getPort());
-        // The first member is alone until it has admitted the others. Calls wait for that.
+        // Lets one change add a majority of members, because the founding member starts alone and then admits the
+        // others. Calls wait until the others are admitted.
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(to, true);
         log(to);
         snapshots(to);
@@ -49,11 +50,12 @@ public final class RatisSettings {
     }
 
     private static void log(RaftProperties to) {
-        // Halves the fsyncs. After a restart, the next leader determines the commit index.
+        // Disabling the log metadata halves the number of fsyncs. After a restart, the next leader determines the
+        // commit index.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(to, false);
         RaftServerConfigKeys.Log.setCorruptionPolicy(to, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-        // Otherwise, a follower that receives entries again while it is still writing them acknowledges the subsequent
-        // entries too, but drops them.
+        // With composed appends, a follower that receives entries again while it is still writing them would
+        // acknowledge the subsequent entries too, but drop them.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(to, false);
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(to, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(to, false);
@@ -78,9 +80,10 @@ public final class RatisSettings {
         RaftServerConfigKeys.setStagingTimeout(to, millis(3 * leaderMillis + NEWCOMER_MILLIS));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(to, millis(Math.min(leaderMillis, FIRST_MILLIS) / 2));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(to, millis(Math.min(leaderMillis, FIRST_MILLIS)));
-        // A leader that has lost its majority may be the only member that can be elected when the majority returns.
+        // Shortens the wait after stepping down, because a leader that has lost its majority may be the only member
+        // that can be elected when the majority returns.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(to, millis(leaderMillis));
-        // By default, a member that returns waits up to five seconds for its entries.
+        // Retries quickly. By default, a member that comes back waits up to five seconds for its entries.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(to, "10ms,5, 250ms," + (Integer.MAX_VALUE - 5));
         // The class Sessions deduplicates calls, so this cache would only use memory.
         RaftServerConfigKeys.RetryCache.setExpiryTime(to, TimeDuration.valueOf(2, TimeUnit.SECONDS));

@@ -21,9 +21,9 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to members, including this one. It never retries, since only the sender knows whether a request is
- * idempotent. The client of Ratis is unsuitable: it reports "not the leader" also for calls that are in the log and
- * will be applied. Thread-safe.
+ * Sends requests to members, including this member. It never retries, since only the sender knows whether a request is
+ * idempotent. The client of Ratis is unsuitable, because it reports "not the leader" even for calls that are in the log
+ * and will be applied. Thread-safe.
  */
 public final class Connections implements AutoCloseable {
     private final Supplier<Peer> identity;

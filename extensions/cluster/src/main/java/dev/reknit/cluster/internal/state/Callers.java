@@ -9,8 +9,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one object that have arrived while it had an instance, and whose outcome is still to be passed on.
- * Guarded by the monitor of the {@link ReplicatedState}.
+ * The calls of one object whose outcomes have not been delivered to their callers yet. Only calls that arrived while
+ * the object had an instance are tracked. Guarded by the monitor of the {@link ReplicatedState}.
  */
 final class Callers {
     private final NavigableMap<Long, Caller> byPlace = new TreeMap<>();
@@ -31,7 +31,7 @@ final class Callers {
         return caller == null ? null : caller.call;
     }
 
-    /** Passes on the instance's outcome, unless it contradicts the log. */
+    /** Delivers the outcome that the instance computed to the caller, unless that outcome contradicts the log. */
     void executed(long place, Replica replica, Outcome outcome) {
         Caller caller = byPlace.remove(place);
         if (caller != null && (caller.threw == null || caller.threw == (outcome.failure() != null))) {

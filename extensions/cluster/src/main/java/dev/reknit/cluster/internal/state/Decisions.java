@@ -72,7 +72,9 @@ public final class Decisions {
         return before != null && before.getValue().last() >= place ? before.getValue() : null;
     }
 
-    /** Returns the first outcome with a state that includes a call; null if there is none. */
+    /**
+     * Returns the first outcome that carries a state which includes the call at the given place; null if there is none.
+     */
     @Nullable
     RecordedOutcome stateIncluding(long place) {
         return recorded.values().stream()
@@ -90,7 +92,10 @@ public final class Decisions {
         return millis < differingUntilMillis;
     }
 
-    /** Returns whether a member that still differs should report that again. */
+    /**
+     * Returns whether the period in which proposals carry large states ends soon, so that a member that still computes
+     * different outcomes should report the difference again.
+     */
     boolean expiresSoon(long millis) {
         return !isDiffering(millis + DIFFERING_MILLIS / 2);
     }

@@ -25,10 +25,10 @@ public final class LeaseTable {
     private long base;
 
     /**
-     * A lease.
+     * A lease that is held.
      *
-     * @param renewed the entry that has taken or last renewed it
-     * @param seenNanos when this member learned of that
+     * @param renewed the index of the entry that acquired or last renewed the lease
+     * @param seenNanos the time at which this member learned of that entry
      */
     public record Held(Command.Take taken, long token, long renewed, long seenNanos) {
         public boolean hasExpired(long nowNanos) {

@@ -16,12 +16,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance that the application has constructed. The state machine never waits for its lock: while a reader holds
- * it, tasks queue up here, and a worker runs them in order. The lock order is the instance's lock, then the monitor of
- * the {@link ReplicatedState}, which guards this class.
+ * Manages an instance that the application has constructed. The state machine never blocks on the instance's lock:
+ * while a reader holds the lock, tasks are queued here, and a worker thread runs them in order. The lock order is the
+ * instance's lock, then the monitor of the {@link ReplicatedState}, which guards this class.
  *
- * <p>The worker also runs <i>proposals</i>, which keep the instance's lock while they wait for the log. They run
- * without the monitor, and the lock is released between them so that readers get their turn.
+ * <p>The worker also runs <i>proposals</i>, which execute calls tentatively and keep the instance's lock while they
+ * wait for the log. Proposals run without the monitor, and the lock is released between them so that readers get their
+ * turn.
  *
  * <p>A keyed instance is held weakly unless it has unsaved calls, so it is passivated once nothing refers to it.
  */
@@ -91,7 +92,7 @@ public final class LiveReplica {
         return monitor;
     }
 
-    /** Runs a task with the instance's lock: now if that is free, otherwise on a worker. */
+    /** Runs a task under the instance's lock: immediately if the lock is free, otherwise on a worker. */
     void submit(Consumer<Replica> task) {
         Replica replica = get();
         if (replica != null && (isBusy() || !replica.tryExclusively(LOCK_NANOS, () -> task.accept(replica)))) {
@@ -100,7 +101,10 @@ public final class LiveReplica {
         }
     }
 
-    /** Runs a proposal on a worker, after the queued tasks. It replaces one that has not started. */
+    /**
+     * Runs a proposal on a worker, after the queued tasks. The proposal replaces any earlier proposal that has not
+     * started.
+     */
     void propose(Consumer<Replica> task) {
         Replica replica = get();
         if (replica != null) {
@@ -166,7 +170,10 @@ public final class LiveReplica {
         return isBusy() && !working;
     }
 
-    /** Notes that a proposal starts to execute a call; {@link Decisions#NONE} after the last one. */
+    /**
+     * Records the place of the call that a proposal is about to execute; the place is {@link Decisions#NONE} after the
+     * last call.
+     */
     void executing(long place) {
         execution = place == Decisions.NONE ? null : new Execution(place, System.nanoTime());
     }

@@ -338,7 +338,8 @@ public final class ObjectState {
         if (withState != null) {
             rewrite(withState.state(), withState.last());
         } else if (evolved && !replica.isSpoiled() && encode(instance, replica)) {
-            // The proposer may have loaded the state here, which changes the classes and the order of some collections.
+            // Reload the instance and try again: the proposer may have just loaded its state, and loading changes the
+            // classes and the order of some collections.
             markStale();
         }
         return stale;
@@ -650,7 +651,9 @@ public final class ObjectState {
         standInFailed = false;
     }
 
-    /** Continues from a state that this member has not computed. */
+    /**
+     * Replaces the saved state with a state that this member has not computed, and marks the instance for reloading.
+     */
     private void rewrite(byte[] state, long index) {
         replace(state, index);
         revision++;

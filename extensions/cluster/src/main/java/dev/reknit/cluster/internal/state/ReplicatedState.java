@@ -245,7 +245,8 @@ public final class ReplicatedState {
             }
         }
         changed.add(object);
-        byte[] @Nullable [] result = {null}; // Stays null if the call is queued; the caller's member computes its own.
+        // Stays null if the call is queued; the caller's member then computes the result itself.
+        byte[] @Nullable [] result = {null};
         object.apply(
                 call, new TimedCall(place, millis, call.call()), protocol >= Protocol.OUTCOMES, (replica, outcome) -> {
                     ObjectState.Stuck stuck = object.stuck();
@@ -294,9 +295,10 @@ public final class ReplicatedState {
         ByteBuffer whole = ByteBuffer.allocate(
                 parts.values().stream().mapToInt(each -> each.length).sum());
         parts.values().forEach(whole::put);
+        // The place orders the new state after any removed object with the same key.
         Saved saved = found.withCalls()
                 ? Wire.read(whole.array(), from -> Wire.readSaved(from, true))
-                : new Saved(whole.array(), hasRemovals ? place : 0, List.of()); // After any removed predecessor.
+                : new Saved(whole.array(), hasRemovals ? place : 0, List.of());
         boolean original = !hasRemovals || reserved.containsKey(found.object());
         objects.put(found.object(), begin(new ObjectState(found.object(), saved, original, listener)));
         reserved.remove(found.object());
@@ -372,7 +374,7 @@ public final class ReplicatedState {
 
     // ---- status
 
-    /** Returns the place of the state, given the last entry that it has fully applied. */
+    /** Returns the place that corresponds to an entry index. The index must be that of the last fully applied entry. */
     public long place(long index) {
         return index + batched;
     }
@@ -382,7 +384,7 @@ public final class ReplicatedState {
         return place(index) - proposals;
     }
 
-    /** Returns how far places are ahead of indexes; 0 until there is a batch. */
+    /** Returns the difference between places and entry indexes; 0 until the log contains a batch. */
     public long batched() {
         return batched;
     }
@@ -392,7 +394,7 @@ public final class ReplicatedState {
         return protocol;
     }
 
-    /** Returns whether the founder has admitted the other members. Nothing is acknowledged until it has. */
+    /** Returns whether the founding member has admitted the other members. No call is acknowledged before then. */
     public boolean isFormed(ClusterSettings settings) {
         return hasCalls() || admitted.size() >= settings.members().size();
     }
@@ -609,7 +611,7 @@ public final class ReplicatedState {
         standIns = allowed;
     }
 
-    /** Returns whether an instance continues after a removal, with the initial state of a stand-in. */
+    /** Returns whether an instance stays usable after its object is removed, using a stand-in's initial state. */
     public boolean outlivesRemoval(Replica replica) {
         return standIns && replica.outlivesRemoval();
     }

@@ -19,7 +19,10 @@ final class Sessions {
      */
     private static final int MAX_PROCESSES = 10_000;
 
-    /** By process, the first and the last number of each range; the most recent caller comes last. */
+    /**
+     * For each process, its ranges of applied call numbers, as a map from the first to the last number of each range.
+     * The process that called most recently comes last.
+     */
     private final Map<UUID, TreeMap<Long, Long>> made = new LinkedHashMap<>(16, 0.75f, true);
 
     /** Records a call; returns false if it is a duplicate. */

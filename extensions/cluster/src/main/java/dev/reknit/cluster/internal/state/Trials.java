@@ -53,10 +53,10 @@ public final class Trials {
     record Proposal(Command.Decide decision, List<Outcome> outcomes, int stateBytes) {}
 
     /**
-     * Executes the first calls, at least one, and commits them if their proposal is accepted.
+     * Executes a prefix of the calls, at least one call, and commits them if their proposal is accepted.
      *
-     * @param maxStateBytes the size up to which the proposal carries the state; 0 to spare its encoding
-     * @param executing gets the place of each call before it is executed
+     * @param maxStateBytes the size of the largest state that the proposal includes; 0 to skip encoding the state
+     * @param executing receives the place of each call before the call is executed
      */
     static void propose(
             Replica replica,
