@@ -62,8 +62,8 @@ public final class Startup {
             loaded.weave(null);
             System.setProperty(ATTACHED, String.join("\n", outcome.lines()));
         } else if (before) {
-            loaded.weave(
-                    ClassLoader.getSystemClassLoader()); // Another agent has already loaded classes of the application.
+            // Another agent has already loaded classes of the application.
+            loaded.weave(ClassLoader.getSystemClassLoader());
         }
     }
 }

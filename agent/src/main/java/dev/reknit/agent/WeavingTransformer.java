@@ -107,13 +107,12 @@ final class WeavingTransformer implements ClassFileTransformer {
     }
 
     private byte @Nullable [] weavePlatform(@Nullable Module module, String name, boolean loaded, byte[] classFile) {
-        ClassLoader audience =
-                ClassLoader.getSystemClassLoader(); // this loader determines which log receives the event
+        // this loader determines which log receives the event
+        ClassLoader audience = ClassLoader.getSystemClassLoader();
         String refusal = platform.refusal(module);
         if (refusal != null) {
-            String what = module == null
-                    ? name.replace('/', '.')
-                    : module.getName(); // logs one line for all classes of a module
+            // logs one line for all classes of a module
+            String what = module == null ? name.replace('/', '.') : module.getName();
             outcome.refused(audience, what, "left as it was: ".concat(refusal));
             return null;
         }

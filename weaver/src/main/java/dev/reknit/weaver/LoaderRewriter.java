@@ -159,8 +159,8 @@ public final class LoaderRewriter {
             super.visitInsn(Opcodes.POP);
             super.visitLabel(own);
             frame(Opcodes.F_SAME);
-            super.visitInsn(
-                    Opcodes.NOP); // separates this stack map frame from a frame at the start of the original code
+            // separates this stack map frame from a frame at the start of the original code
+            super.visitInsn(Opcodes.NOP);
         }
 
         @Override

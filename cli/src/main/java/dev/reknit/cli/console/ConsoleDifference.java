@@ -137,8 +137,8 @@ final class ConsoleDifference {
                 return masked.label(masked.root());
             };
             compare(place.child(label, ConsoleTree.isSecret(key)), before.get(key), after.get(key));
-            if (before.containsKey(key)
-                    && after.containsKey(key)) { // Compares the key too, because it may be a mutable object.
+            // Compares the key too, because it may be a mutable object.
+            if (before.containsKey(key) && after.containsKey(key)) {
                 compare(place.child(() -> label.get() + "(key)", false), key, key);
             }
         }

@@ -129,8 +129,8 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
                 test.close();
             }
         }
-        ClassLoader loader =
-                beans.getBeanClassLoader(); // The context would return the class loader of the closing thread. DevTools
+        // The context would return the class loader of the closing thread. DevTools
+        ClassLoader loader = beans.getBeanClassLoader();
         // loads the application with a SmartClassLoader, and replaces that loader on
         // each restart.
         if (OPEN.isEmpty()

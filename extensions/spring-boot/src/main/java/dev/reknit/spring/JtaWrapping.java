@@ -37,9 +37,8 @@ final class JtaWrapping {
             throw new IllegalStateException("reknit.jdbc.atomic = true cannot join the transactions of bean " + name
                     + ", which has only a UserTransaction. Also set its jakarta.transaction.TransactionManager");
         }
-        if (manager
-                == null) { // Only the first manager is used. An atomic method in a transaction of any other manager is
-                           // rejected.
+        // Only the first manager is used. An atomic method in a transaction of any other manager is rejected.
+        if (manager == null) {
             manager = jta;
             connect();
         }

@@ -150,8 +150,8 @@ final class SpringSettings {
         }
         Setting setting = new Setting(key, value, name + " in " + shown.origin());
         try {
-            LocationKeys.check(
-                    key, value); // Check the location now, because a store or lock may be opened only much later.
+            // Check the location now, because a store or lock may be opened only much later.
+            LocationKeys.check(key, value);
         } catch (LocationException e) {
             wrong.add(new SettingException(setting, e.reason()));
         }

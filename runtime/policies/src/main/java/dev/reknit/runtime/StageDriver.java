@@ -42,9 +42,8 @@ final class StageDriver {
     CompletableFuture<Object> failed(Throwable failure) {
         go(layers.firstFailed(failure));
         if (Interrupts.isReportedBy(failure)) {
-            Thread.currentThread()
-                    .interrupt(); // Restores the interrupt status, since the caller gets a stage and cannot catch the
-                                  // exception.
+            // Restores the interrupt status, since the caller gets a stage and cannot catch the exception.
+            Thread.currentThread().interrupt();
         }
         return result;
     }

@@ -61,8 +61,8 @@ final class StaticInputs {
                 }
                 String generator = replicated ? unrecordedGenerator(at, each) : null;
                 if (generator != null) {
-                    if (!method.equals(root)
-                            || !generator.startsWith("ThreadLocalRandom")) { // ReplayCheck reports direct uses.
+                    // ReplayCheck reports direct uses.
+                    if (!method.equals(root) || !generator.startsWith("ThreadLocalRandom")) {
                         problems.error(
                                 at,
                                 "draws from " + generator + ", which gives each member of the cluster other numbers;"

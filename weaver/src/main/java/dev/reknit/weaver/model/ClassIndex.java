@@ -184,8 +184,8 @@ public final class ClassIndex {
                 return true;
             }
             for (String each : raw == null ? Set.<String>of() : raw.kin()) {
-                if (!Marks.isOurs(each)
-                        && askedBy.putIfAbsent(each, next) == null) { // damaged classes may form a cycle
+                // damaged classes may form a cycle
+                if (!Marks.isOurs(each) && askedBy.putIfAbsent(each, next) == null) {
                     ahead.add(each);
                 }
             }

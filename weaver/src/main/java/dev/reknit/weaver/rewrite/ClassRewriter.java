@@ -133,8 +133,8 @@ public final class ClassRewriter extends ClassVisitor {
             Set<String> candidates = new HashSet<>(stateGates.keySet());
             for (MethodPlan each : plan.methods()) {
                 if (each.isAtomic()) {
-                    candidates.remove(
-                            key(each.method())); // Excluded, because an atomic method also locks other objects.
+                    // Excluded, because an atomic method also locks other objects.
+                    candidates.remove(key(each.method()));
                 }
             }
             exclusive = ExclusiveMethods.of(original, candidates);

@@ -120,8 +120,8 @@ final class MonitorBlocks extends MethodVisitor {
     @Override
     public void visitJumpInsn(int opcode, Label target) {
         selves = 0;
-        mayWaitOutside |=
-                depth == 0 && passed.contains(target); // A backward jump may be a loop that waits for something.
+        // A backward jump may be a loop that waits for something.
+        mayWaitOutside |= depth == 0 && passed.contains(target);
     }
 
     @Override

@@ -63,9 +63,8 @@ final class BoundRules implements Rules {
         try {
             Matcher matcher = free != null ? free : new Matcher(rules, index);
             Map<String, List<Added>> added = matcher.match(type, classFile, candidates);
-            idle.add(
-                    matcher); // If matching throws, the matcher is not returned to the pool, because its state may be
-                              // incomplete.
+            // If matching throws, the matcher is not returned to the pool, because its state may be incomplete.
+            idle.add(matcher);
             return method -> added.getOrDefault(method.name() + method.descriptor(), List.of());
         } catch (RuntimeException | Error failure) {
             Throwable cause = failure.getCause() == null ? failure : failure.getCause();

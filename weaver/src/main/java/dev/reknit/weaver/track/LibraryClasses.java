@@ -78,8 +78,8 @@ final class LibraryClasses {
         }
         String origin = scope.location(type.name());
         if (origins.contains(origin)) {
-            return origin.startsWith("jar:")
-                    && SerialForms.isDefined(type, index); // An application jar may bundle libraries.
+            // An application jar may bundle libraries.
+            return origin.startsWith("jar:") && SerialForms.isDefined(type, index);
         }
         return !needsWeaving(type);
     }

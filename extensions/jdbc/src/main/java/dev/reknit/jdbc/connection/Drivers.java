@@ -41,10 +41,8 @@ public final class Drivers {
 
     private static boolean accepts(Driver driver, String url) {
         try {
-            return driver.acceptsURL(
-                    url.startsWith("jdbc:postgresql:")
-                            ? Places.of(url)
-                            : url); // PostgreSQL's driver logs an invalid URL in full.
+            // PostgreSQL's driver logs an invalid URL in full.
+            return driver.acceptsURL(url.startsWith("jdbc:postgresql:") ? Places.of(url) : url);
         } catch (SQLException e) {
             return false;
         }

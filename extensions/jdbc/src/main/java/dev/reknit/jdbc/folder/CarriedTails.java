@@ -58,8 +58,8 @@ public final class CarriedTails {
         if (tail == null || piece == null || tail.bytes().length > Pieces.MOST) {
             return null;
         }
-        WriteChain chain =
-                folder.chain(); // Read the chain after the tail, so that the chain covers all bytes before the tail.
+        // Read the chain after the tail, so that the chain covers all bytes before the tail.
+        WriteChain chain = folder.chain();
         Object[] parameters = chain.last().parameters(piece.file(), piece.position(), piece.number(), tail.bytes());
         return new Insert(sql, Arrays.asList(parameters), () -> tail.committed(() -> chain.carried(piece)));
     }

@@ -127,8 +127,8 @@ final class Acquisition {
     private Optional<Acquired> create(long term) throws IOException {
         return database.transact((connection, again) -> {
             if (migration.list(connection, name)) {
-                if (rows.find(connection, name)
-                        == null) { // The failure is transient if the row was deleted in the meantime.
+                // The failure is transient if the row was deleted in the meantime.
+                if (rows.find(connection, name) == null) {
                     throw new SQLException(
                             "its row in reknit_object is missing. Restore all reknit_ tables together", "40001");
                 }

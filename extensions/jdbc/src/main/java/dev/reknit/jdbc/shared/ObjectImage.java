@@ -79,8 +79,8 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
 
     /** Returns whether this image holds the given state, ignoring changes that are not yet part of a commit. */
     boolean has(RowVersion state) {
-        RowVersion committing =
-                next; // Read this field first, because a commit sets the version before it clears the field.
+        // Read this field first, because a commit sets the version before it clears the field.
+        RowVersion committing = next;
         return !discarded && (state.equals(committing) || state.hasSameState(version));
     }
 

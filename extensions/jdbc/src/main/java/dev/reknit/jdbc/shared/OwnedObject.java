@@ -136,8 +136,8 @@ final class OwnedObject implements FolderRows {
                 confirmedTerm = term;
 
             } else {
-                database.execute(
-                        (connection, again) -> verify(connection, next)); // An earlier attempt may have committed.
+                // An earlier attempt may have committed.
+                database.execute((connection, again) -> verify(connection, next));
             }
             version = next;
             unconfirmed.remove();
@@ -201,9 +201,8 @@ final class OwnedObject implements FolderRows {
         if (row != null && row.id() == id && row.owner().equals(rows.self()) && row.version() == expected) {
             return row;
         }
-        database.dialect()
-                .checkPrimary(
-                        connection); // Check this first, because a standby that lacks the writes may still catch up.
+        // Check this first, because a standby that lacks the writes may still catch up.
+        database.dialect().checkPrimary(connection);
         if (row != null && row.id() == id && row.version() < version) {
             throw fail(
                     new IOException("the database has lost acknowledged writes, as after a failover to an asynchronous"

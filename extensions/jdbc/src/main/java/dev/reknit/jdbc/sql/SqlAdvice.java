@@ -112,8 +112,8 @@ public final class SqlAdvice {
     }
 
     private static boolean isRollback(Connection connection, SQLException failure) throws SQLException {
-        if (failure.getErrorCode()
-                == LOCK_TIMEOUT_IN_MYSQL) { // MySQL's driver reports a lock timeout with the SQL state of a deadlock.
+        // MySQL's driver reports a lock timeout with the SQL state of a deadlock.
+        if (failure.getErrorCode() == LOCK_TIMEOUT_IN_MYSQL) {
             return Sql.number(connection, "select @@innodb_rollback_on_timeout + 0") != 0;
         }
         return state(failure).matches("40...|08...|25S03") || ROLLBACKS_IN_MYSQL.contains(failure.getErrorCode());

@@ -130,10 +130,8 @@ public final class TransactionSource {
     private final class Transactions implements Deciders.Source {
         @Override
         public @Nullable OuterTransaction current() {
-            Coordinator manager = isRetired
-                    ? null
-                    : coordinator; // A retired source ignores its manager, because a newer source may have wrapped the
-                                   // same manager.
+            // A retired source ignores its manager, because a newer source may have wrapped the same manager.
+            Coordinator manager = isRetired ? null : coordinator;
             OuterTransaction managed = manager == null ? null : manager.current();
             if (managed != null) {
                 return managed;
@@ -225,8 +223,8 @@ public final class TransactionSource {
             order.release();
             return manager.outside(this, work);
         }
-        if (HikariOverflow.supports(
-                target)) { // A HikariCP pool has no tenants, and this works even if the pool is exhausted.
+        // A HikariCP pool has no tenants, and this works even if the pool is exhausted.
+        if (HikariOverflow.supports(target)) {
             try (Database database = Decisions.borrow(target, commitTimeoutMillis)) {
                 return database.execute((connection, again) -> work.run(connection));
             } catch (IOException failure) {

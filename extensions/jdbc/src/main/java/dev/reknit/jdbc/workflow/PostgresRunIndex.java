@@ -41,10 +41,8 @@ record PostgresRunIndex(
         StringBuilder condition = new StringBuilder("? in ('', name) and strpos(key, ?) > 0");
         List<Object> parameters = new ArrayList<>(List.of(query.name(), query.keyPart()));
         if (query.state() != null) {
-            condition
-                    .append(" and state = '")
-                    .append(query.state().name())
-                    .append("'"); // The state is a literal, so that the partial indexes can be used.
+            // The state is a literal, so that the partial indexes can be used.
+            condition.append(" and state = '").append(query.state().name()).append("'");
         }
         if (query.retrying()) {
             condition.append(" and reason = ?");

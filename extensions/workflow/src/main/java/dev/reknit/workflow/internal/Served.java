@@ -188,8 +188,8 @@ final class Served {
             return replaced == null ? engine.store.begin(run, start) : engine.store.replace(replaced, run, start);
         } catch (RuntimeException unknown) {
             if (run.state() == RunState.RUNNING) {
-                engine.releaseLater(
-                        run, new Halt(RunState.RUNNING, run.due(), "", null, null)); // The write may have committed.
+                // The write may have committed.
+                engine.releaseLater(run, new Halt(RunState.RUNNING, run.due(), "", null, null));
             }
             throw unknown;
         }

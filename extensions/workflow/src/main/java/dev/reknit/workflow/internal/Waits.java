@@ -69,9 +69,8 @@ final class Waits {
             byte[] payload = message == null ? new byte[0] : withId(message);
             record = execution.record(position, message == null ? Kind.TIMEOUT : Kind.MESSAGE, name, 0, null, payload);
             if (message != null) {
-                Object unused = decode(
-                        record, type,
-                        values); // If the message has another type, this blocks the run before the message is consumed.
+                // If the message has another type, this blocks the run before the message is consumed.
+                Object unused = decode(record, type, values);
             }
             execution.append(record);
         }
@@ -114,8 +113,8 @@ final class Waits {
         String name = StoredRun.RECEIVING + topic;
         for (boolean recorded = begun; ; recorded = true) {
             execution.checkCancel();
-            boolean expired = execution.now()
-                    >= due; // Check the time before reading, so that no message that arrived in time is missed.
+            // Check the time before reading, so that no message that arrived in time is missed.
+            boolean expired = execution.now() >= due;
             Message message = next(topic, beginsNow && !recorded ? Long.MAX_VALUE : due);
             if (message != null || expired) {
                 return message;

@@ -209,8 +209,8 @@ public final class AtomicGate {
          */
         public void succeeded(@Nullable Object result) {
             if (CopyRules.isCopied(result)) {
-                unit.forEachLock(
-                        each -> each.returned(result)); // The result may be a part of any of the locked objects.
+                // The result may be a part of any of the locked objects.
+                unit.forEachLock(each -> each.returned(result));
             }
             if (meters == null) {
                 scope.succeeded(result);

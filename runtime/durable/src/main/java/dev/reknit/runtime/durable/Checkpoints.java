@@ -252,9 +252,8 @@ public final class Checkpoints {
             @Override
             public void on(Event event) {
                 Object alive = reference.get();
-                DurableObject durable = alive == null
-                        ? null
-                        : DurableObject.of(alive); // Look up the DurableObject each time, because a reload replaces it.
+                // Look up the DurableObject each time, because a reload replaces it.
+                DurableObject durable = alive == null ? null : DurableObject.of(alive);
                 if (durable == null || durable.context().isGone()) {
                     environment.remove(this);
                 } else if (when.test(event)) {

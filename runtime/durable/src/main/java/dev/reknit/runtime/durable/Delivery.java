@@ -110,8 +110,8 @@ public final class Delivery<T> {
 
     private Thread thread(Object object, Runnable task) {
         Thread created = Daemons.create("reknit-outbox " + owner + "." + field, task);
-        created.setContextClassLoader(object.getClass()
-                .getClassLoader()); // The handler is application code, so it needs the application's class loader.
+        // The handler is application code, so it needs the application's class loader.
+        created.setContextClassLoader(object.getClass().getClassLoader());
         return created;
     }
 

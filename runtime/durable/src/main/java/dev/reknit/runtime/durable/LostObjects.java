@@ -153,8 +153,8 @@ public final class LostObjects {
         try {
             source = index.source(identity, index.leases().current());
         } catch (StoreCorruptException damagedBlock) {
-            return false; // Verification reports the damaged pack, and repairing the pack shows whether the object is
-                          // lost.
+            // Verification reports the damaged pack, and repairing the pack shows whether the object is lost.
+            return false;
         }
         return !source.isRecoverableFrom(source.base(source::isIntact));
     }

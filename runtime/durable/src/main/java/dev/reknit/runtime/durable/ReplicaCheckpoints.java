@@ -55,8 +55,8 @@ public final class ReplicaCheckpoints implements AutoCloseable {
         image.records().forEach(hash::record);
         StateHash whole = hash.build();
         Map<String, Integer> classes = new HashMap<>(whole.classes());
-        classes.put(
-                "", Long.hashCode(hash.finalValues(image.root()))); // The empty key cannot collide with a class name.
+        // The empty key cannot collide with a class name.
+        classes.put("", Long.hashCode(hash.finalValues(image.root())));
         return new StateHash(whole.value(), Map.copyOf(classes));
     }
 

@@ -59,8 +59,8 @@ enum BuiltIns {
         }
         Optional<Serializer> found = BY_NAME.get(name);
         if (found == null) {
-            found = search(
-                    name); // Not computeIfAbsent: the search initializes classes, so it must not hold a lock of the
+            // Not computeIfAbsent: the search initializes classes, so it must not hold a lock of the
+            found = search(name);
             // map.
             BY_NAME.put(name, found);
         }

@@ -150,12 +150,8 @@ public final class EffectFingerprints {
             sum += term(each.getKey(), each.getValue());
         }
         for (Object each : added) {
-            sum += labels.isSmall(each)
-                    ? 0
-                    : term(
-                            each,
-                            labels.parts(
-                                    each, true)); // A small object is covered by the term of the object that holds it.
+            // A small object is covered by the term of the object that holds it.
+            sum += labels.isSmall(each) ? 0 : term(each, labels.parts(each, true));
         }
         return sum;
     }

@@ -163,8 +163,8 @@ final class FinalFields {
                     && (!Serializers.isInline(now)
                             || now instanceof InstantSource
                             || SaveableSerializer.isInjected(now))) {
-                return false; // The value may be another durable object, for example, which reading the value would
-                              // construct.
+                // The value may be another durable object, for example, which reading the value would construct.
+                return false;
             }
             Object then = in.boxed(letter);
             return !Objects.equals(now, then) && !String.valueOf(now).equals(String.valueOf(then));

@@ -704,9 +704,8 @@ public final class ObjectTable extends Numbers {
     }
 
     private boolean isAsBefore(int place, Object object) {
-        long print = trial.write(object)
-                ? trial.print()
-                : 0; // An object that cannot be saved gets the fingerprint 0; the next encoding reports the failure.
+        // An object that cannot be saved gets the fingerprint 0; the next encoding reports the failure.
+        long print = trial.write(object) ? trial.print() : 0;
         compared += trial.length();
         boolean same = print != 0 && print == others.print(place);
         others.print(place, print);

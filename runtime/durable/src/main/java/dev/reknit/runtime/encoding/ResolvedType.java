@@ -60,9 +60,8 @@ record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
                 }
             }
         } catch (TypeNotPresentException missing) {
-            return Map
-                    .of(); // A class can be used even if classes that appear only in the type arguments of its
-                           // supertypes are missing.
+            // A class can be used even if classes that appear only in the type arguments of its supertypes are missing.
+            return Map.of();
         }
         return bound;
     }

@@ -169,8 +169,8 @@ public final class Journal {
             return ReplayResult.NONE;
         }
         if (there.last() > after && store().failure() == null) {
-            store().awaitDurable(
-                            there.last()); // Another object with this name may have existed earlier in this process.
+            // Another object with this name may have existed earlier in this process.
+            store().awaitDurable(there.last());
         }
         ReplayResult result = there.last() > after
                 ? new Replay(this, self, there, after, types, objects, listener).run(records)

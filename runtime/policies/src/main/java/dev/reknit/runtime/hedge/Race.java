@@ -49,9 +49,8 @@ final class Race {
 
     @Nullable
     Object run() throws Throwable {
-        policy.threads()
-                .requireExecutor(); // Checked here, because the caller would not see a failure that occurs on the
-                                    // timer's thread.
+        // Checked here, because the caller would not see a failure that occurs on the timer's thread.
+        policy.threads().requireExecutor();
         Cancellable timer = run.environment().scheduler().schedule(policy.delayNanos(), this::startRival);
         Object value = null;
         Throwable failure = null;

@@ -19,8 +19,8 @@ public final class IdleSweep implements AutoCloseable {
 
     private final Task task;
     private @Nullable Cancellable next;
-    private long delayNanos =
-            TimeUnit.SECONDS.toNanos(1); // The first sweep runs early, so that short-lived processes also sweep.
+    // The first sweep runs early, so that short-lived processes also sweep.
+    private long delayNanos = TimeUnit.SECONDS.toNanos(1);
     private boolean released;
     private boolean closed;
 

@@ -97,10 +97,9 @@ final class Leadership implements AutoCloseable {
                     name, RuntimeCode.LEADER_ELECTION_FAILED.with(unreachable).text()));
             return null;
         } finally {
-            askedNanos = environment
-                    .clock()
-                    .nanoTime(); // The time is read after the request, so that queued callers reuse the store's answer
-                                 // no matter how long the request took.
+            // The time is read after the request, so that queued callers reuse the store's answer no matter how long
+            // the request took.
+            askedNanos = environment.clock().nanoTime();
         }
     }
 

@@ -108,8 +108,8 @@ final class LockFile implements AutoCloseable {
     boolean tryLock() throws IOException {
         String tombstone = "";
         for (int i = 0; i < TRIES; i++) {
-            boolean locked =
-                    lock(); // Lock before reading. Otherwise another process could acquire and release the lock after
+            // Lock before reading. Otherwise another process could acquire and release the lock after
+            boolean locked = lock();
             // the token was read.
             String text = read();
             content = Content.of(text);
@@ -123,8 +123,8 @@ final class LockFile implements AutoCloseable {
                 file.close();
                 file = new RandomAccessFile(path.toFile(), "rw");
             } else {
-                LockSupport.parkNanos(
-                        1_000_000); // The file names no holder, so a sweep may be holding the lock briefly. Wait and
+                // The file names no holder, so a sweep may be holding the lock briefly. Wait and
+                LockSupport.parkNanos(1_000_000);
                 // try again.
             }
         }

@@ -246,9 +246,8 @@ final class Group implements InvocationHandler {
                 prober.joined(plan, made, before);
                 return made;
             }
-            given = members != null
-                    ? members
-                    : all; // Reuse the instances already read, because the source may be a stream, which cannot be read
+            // Reuse the instances already read, because the source may be a stream, which cannot be read
+            given = members != null ? members : all;
             // again.
         }
     }

@@ -36,9 +36,8 @@ final class Pulse {
         failures = 0;
         successes++;
         if (down || now - judgedAt > 2 * plan.intervalNanos()) {
-            silence.forgive(
-                    now); // Exclude this gap from the statistics, because it would delay the detection of the next
-                          // failure.
+            // Exclude this gap from the statistics, because it would delay the detection of the next failure.
+            silence.forgive(now);
         }
         silence.heartbeat(now);
         if (!down || successes < plan.rise()) {

@@ -55,10 +55,8 @@ final class FolderMemberStore implements MemberStore {
             return null;
         }
         if (!version.name.equals(synced.get(cell))) {
-            SharedFiles.sync(
-                    number(version.name) == 1
-                            ? folder
-                            : path(cell)); // The process that wrote this version may not have fsynced it yet.
+            // The process that wrote this version may not have fsynced it yet.
+            SharedFiles.sync(number(version.name) == 1 ? folder : path(cell));
             synced.put(cell, version.name);
         }
         return version.bytes;

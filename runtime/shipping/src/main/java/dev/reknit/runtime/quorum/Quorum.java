@@ -234,8 +234,8 @@ public final class Quorum implements AutoCloseable {
             return operation.join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof QuorumException refused) {
-                throw new QuorumException(String.valueOf(
-                        refused.getMessage())); // Rethrown as a new exception, so that it has the caller's stack trace.
+                // Rethrown as a new exception, so that it has the caller's stack trace.
+                throw new QuorumException(String.valueOf(refused.getMessage()));
             }
             throw e;
         }

@@ -86,9 +86,9 @@ final class LossGuard {
             if (e instanceof StoreCorruptException || e.getCause() != null) {
                 throw e;
             }
-            return List
-                    .of(); // The audit cannot read the store, because the application has bound it with its own keys.
-                           // The grace period still protects the files at the site.
+            // The audit cannot read the store, because the application has bound it with its own keys. The grace period
+            // still protects the files at the site.
+            return List.of();
         }
     }
 

@@ -42,9 +42,9 @@ final class RetryingSite implements Site {
                 return answer;
             } catch (IOException e) {
                 if (attempt >= (hasAnswered ? ATTEMPTS : FIRST_ATTEMPTS)) {
-                    hasAnswered =
-                            false; // Use fewer attempts from now on, so that the cleanup after this failure does not
-                                   // wait as long again.
+                    // Use fewer attempts from now on, so that the cleanup after this failure does not wait as long
+                    // again.
+                    hasAnswered = false;
                     throw e;
                 }
                 pause(clock, FIRST_DELAY_NANOS << (attempt - 1));

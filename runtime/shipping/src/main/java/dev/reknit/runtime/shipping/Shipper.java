@@ -156,9 +156,8 @@ final class Shipper {
         if (before == null || to.needsIndex()) {
             current = to.index(pin.position(), millis, parts, () -> {
                 checkHolds(pin);
-                confirm(
-                        own); // Confirm the term first, because writing an index would make an empty mount point look
-                              // like the site.
+                // Confirm the term first, because writing an index would make an empty mount point look like the site.
+                confirm(own);
             });
         } else {
             Set<String> deleted = new TreeSet<>(onlyLogGrew ? Set.of() : to.names());

@@ -75,9 +75,8 @@ final class Rollback {
         if (left < count) {
             List<Saved<?, ?>> contents = new ArrayList<>();
             touched.subList(left, count).forEach(each -> contents.addAll(each.before));
-            GraphSnapshot snapshot = new GraphSnapshot(
-                    contents, List.of(),
-                    1); // With an object count of 1, this snapshot adds nothing to the field "restored". Changed
+            // With an object count of 1, this snapshot adds nothing to the field "restored". Changed
+            GraphSnapshot snapshot = new GraphSnapshot(contents, List.of(), 1);
             // objects are already counted by their log entries.
             ofTouches.add(snapshot);
             restore(snapshot);

@@ -80,9 +80,8 @@ public final class FolderStore implements Store {
             Snapshots snapshots = Snapshots.open(folder, new SnapshotForm(secrets, settings.compression()));
             Snapshot newest = snapshots.newest();
             if (Log.isMissing(folder)) {
-                check(
-                        folder, newest,
-                        0); // Check the snapshot before a new log is created, so that a damaged store stays unchanged.
+                // Check the snapshot before a new log is created, so that a damaged store stays unchanged.
+                check(folder, newest, 0);
             }
             try {
                 log = Log.open(folder, settings.log(), 0, Reading.of(secrets), preparation, firstSegmentBytes);
@@ -215,10 +214,8 @@ public final class FolderStore implements Store {
     @Override
     public List<String> unreadable() {
         try {
-            Set<String> unknown = new HashSet<>(
-                    folder
-                            .list()); // The folder is listed before and after the snapshots are read, since snapshots
-                                      // may be
+            // The folder is listed before and after the snapshots are read, since snapshots may be
+            Set<String> unknown = new HashSet<>(folder.list());
             // created or deleted meanwhile.
             snapshots().forEach(each -> unknown.remove(each.file()));
             return folder.list().stream()

@@ -92,10 +92,10 @@ public final class ClusterObjects {
     @Nullable
     public Object call(Replica replica, byte[] call, String method, CallMemory memory) throws Throwable {
         while (true) {
-            if (memory.content()
-                    == null) { // Otherwise an earlier attempt has already sent the call, which may have been applied.
-                reads.awaitOnce(
-                        method); // Catch up first. If a gap were found only later, the state copied to fill it could
+            // Otherwise an earlier attempt has already sent the call, which may have been applied.
+            if (memory.content() == null) {
+                // Catch up first. If a gap were found only later, the state copied to fill it could
+                reads.awaitOnce(method);
                 // already include this call.
                 create(replica, method);
                 checkUsable(replica, method, false);

@@ -209,8 +209,8 @@ public final class Outcomes implements Calls.OutcomeWaits {
         try {
             boolean unused = transfers.copy(own, transfers.others(), ObjectState::hasGap);
             if (own.stream().anyMatch(each -> !each.hasGap())) {
-                node.machine()
-                        .saveSoon(); // Request a snapshot, because this member could not recompute the copied states
+                // Request a snapshot, because this member could not recompute the copied states
+                node.machine().saveSoon();
                 // after a restart.
             }
         } finally {

@@ -118,8 +118,8 @@ public final class Machine extends BaseStateMachine {
             return;
         }
         File file = newest.getFile().getPath().toFile();
-        MD5Hash saved = newest.getFile()
-                .getFileDigest(); // Null after a crash immediately after the first snapshot was written.
+        // Null after a crash immediately after the first snapshot was written.
+        MD5Hash saved = newest.getFile().getFileDigest();
         if (saved != null && !saved.equals(MD5FileUtil.computeMd5ForFile(file))) {
             throw new IOException(file + " does not have its checksum");
         }

@@ -172,8 +172,8 @@ public final class OfflineMember {
     private static void checkFullyRead(Path segment, List<LogEntryProto> entries) throws IOException {
         long end = SegmentedRaftLogFormat.getHeaderLength();
         for (LogEntryProto each : entries) {
-            end += CodedOutputStream.computeMessageSizeNoTag(each)
-                    + Integer.BYTES; // Adds the entry's length and checksum.
+            // Adds the entry's length and checksum.
+            end += CodedOutputStream.computeMessageSizeNoTag(each) + Integer.BYTES;
         }
         if (LogFiles.hasDataFrom(segment, end)) {
             throw new IOException("unreadable data after byte " + end);

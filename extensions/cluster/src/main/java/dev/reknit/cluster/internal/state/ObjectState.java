@@ -636,9 +636,8 @@ public final class ObjectState {
     }
 
     private void replace(byte[] state, long index) {
-        saved = Arrays.equals(saved, state)
-                ? saved
-                : state; // Keep the old array if it is equal: hashes are cached by array identity.
+        // Keep the old array if it is equal: hashes are cached by array identity.
+        saved = Arrays.equals(saved, state) ? saved : state;
         savedIndex = index;
         stateBytes = state.length;
         int folded = countUpTo(index);

@@ -58,9 +58,8 @@ public final class Baseline {
     }
 
     void setProvisional(boolean now) {
-        if (provisional
-                != now) { // Write only on a change, because every commit runs this code and a volatile write is
-                          // expensive.
+        // Write only on a change, because every commit runs this code and a volatile write is expensive.
+        if (provisional != now) {
             provisional = now;
         }
     }

@@ -196,8 +196,8 @@ public final class UnsavedState implements ObjectTable.Listener {
     /** Collects the changes of a journaled call that is about to commit, whose entries begin at {@code from}. */
     public void collect(UndoLog log, int from) {
         calls.read(CallChanges.Source.ORDINARY, log, from);
-        verifications.verifyRecord(
-                pending.found); // Verify the record first, because that takes the fingerprints that are compared next.
+        // Verify the record first, because that takes the fingerprints that are compared next.
+        verifications.verifyRecord(pending.found);
         compareAfterCall(pending.found);
     }
 

@@ -210,11 +210,8 @@ final class UnsavedPin {
                     await(compare());
                 }
                 await(requests.request(CheckpointReason.LEFT_ALONE, false));
-                await(object.store()
-                        .writer()
-                        .submit(
-                                () -> {})); // Also wait for the task that follows a checkpoint, because that task keeps
-                                            // the object reachable too.
+                // Also wait for the task that follows a checkpoint, because that task keeps the object reachable too.
+                await(object.store().writer().submit(() -> {}));
             } catch (ExecutionException | TimeoutException unsaved) {
                 return false; // The checkpoint has reported the cause.
             } catch (InterruptedException interrupted) {

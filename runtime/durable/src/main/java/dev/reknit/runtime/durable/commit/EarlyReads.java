@@ -110,9 +110,8 @@ public final class EarlyReads {
         try {
             store.awaitDurable(position);
         } catch (StoreException unsafe) {
-            boolean unused = awaited.compareAndSet(
-                    position,
-                    0); // The call that appended the record receives the failure; later readers need not wait.
+            // The call that appended the record receives the failure; later readers need not wait.
+            boolean unused = awaited.compareAndSet(position, 0);
         }
     }
 

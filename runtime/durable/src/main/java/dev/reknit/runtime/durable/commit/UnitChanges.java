@@ -258,8 +258,8 @@ public final class UnitChanges implements ChangedObjects {
                 report(owner, to);
                 return;
             }
-            Keeper.written((Marked)
-                    object); // Notify its last owner, in case the object becomes part of that owner's state again.
+            // Notify its last owner, in case the object becomes part of that owner's state again.
+            Keeper.written((Marked) object);
         }
         for (CallJournal each : locked) {
             if (object instanceof Undo || mayHave.test(each.unsaved())) {
@@ -277,8 +277,8 @@ public final class UnitChanges implements ChangedObjects {
         List<Keeper> candidates = new ArrayList<>(others);
         candidates.add(keeper);
         UnsavedState owner = UnsavedState.of(keeper);
-        boolean isClosed =
-                owner != null && owner.isClosed(); // The unit may be moving the part out of an owner that is closed.
+        // The unit may be moving the part out of an owner that is closed.
+        boolean isClosed = owner != null && owner.isClosed();
         CallJournal only = null;
         for (CallJournal each : locked) {
             if ((candidates.remove(each.unsaved().table().keeper()) || isClosed)

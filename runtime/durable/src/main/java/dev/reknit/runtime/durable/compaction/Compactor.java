@@ -202,8 +202,9 @@ public final class Compactor implements StoreExtension {
                 if (failure != null && store.store().failure() == null) {
                     store.report(StoreCode.COMPACTION_FAILED, store, failure.getCause());
                 }
-                removed(); // Check again, because an object that was removed during this compaction could not start
-                           // another compaction.
+                // Check again, because an object that was removed during this compaction could not start another
+                // compaction.
+                removed();
             });
         }
     }

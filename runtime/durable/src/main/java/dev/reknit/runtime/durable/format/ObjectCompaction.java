@@ -113,10 +113,8 @@ public final class ObjectCompaction {
     /** Returns null if no record can be merged. */
     private @Nullable PackedObject merge(@Nullable StoredCheckpoint file, long start, boolean copiesFile) {
         source.read(base, (type, bytes) -> {
-            if (type
-                    != EncodedRecords
-                            .CLUSTER_CALL) { // Cluster calls can be skipped, because the first change after them is
-                                             // logged as a whole state.
+            // Cluster calls can be skipped, because the first change after them is logged as a whole state.
+            if (type != EncodedRecords.CLUSTER_CALL) {
                 merge.record(type, bytes);
             }
         });

@@ -333,9 +333,9 @@ public final class ObjectHistory {
                     && logged.subMap(since, each.getKey()).values().stream().noneMatch(Logged::isCopy)) {
                 return false;
             }
-            if (number
-                    > newest) { // An entry without a newer file only repeats an earlier entry, so that the journal can
-                                // be pruned past the earlier one.
+            // An entry without a newer file only repeats an earlier entry, so that the journal can be pruned past the
+            // earlier one.
+            if (number > newest) {
                 newest = number;
                 since = each.getKey();
             }

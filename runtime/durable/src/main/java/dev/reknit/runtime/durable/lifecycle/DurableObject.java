@@ -73,10 +73,8 @@ public final class DurableObject {
      */
     public void listen(List<String> names) {
         context.lock().listener(new CallListener(this));
-        context.lock()
-                .refuse(
-                        null); // Allow changes again: the gate of a superclass may have mistaken the object for an
-                               // unwoven one.
+        // Allow changes again: the gate of a superclass may have mistaken the object for an unwoven one.
+        context.lock().refuse(null);
         formerNames = names;
     }
 

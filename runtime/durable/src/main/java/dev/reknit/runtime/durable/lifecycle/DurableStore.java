@@ -265,9 +265,8 @@ public final class DurableStore {
         contents.missingCheckpoints().forEach(this::reportMissing);
         if (!store.isStandby()) {
             directory.complete(store, checkpointIndex);
-            if (!context
-                    .isOfOneObject()) { // The store of a single object records no run, so that loading and releasing
-                                        // the object write nothing.
+            // The store of a single object records no run, so that loading and releasing the object write nothing.
+            if (!context.isOfOneObject()) {
                 context.failureHistory().begin(store);
             }
 
@@ -337,9 +336,8 @@ public final class DurableStore {
         if (self != null) {
             awaitingTombstones.put(removed, self);
         }
-        if (UndoLog
-                .isOutside()) { // The transaction was in doubt, so its own thread no longer waits to append the
-                                // tombstone.
+        // The transaction was in doubt, so its own thread no longer waits to append the tombstone.
+        if (UndoLog.isOutside()) {
             IoThread.executor().execute(this::tryCompleteRemovals);
         }
     }

@@ -89,9 +89,8 @@ final class LoggedLifetimes implements RecordReader {
         if (!keeps) {
             return;
         }
-        List<Lifetimes> totals = history
-                .totals(); // The totals are read outside the lock, because pools call application code to get their
-                           // instances.
+        // The totals are read outside the lock, because pools call application code to get their instances.
+        List<Lifetimes> totals = history.totals();
         synchronized (this) {
             List<Lifetimes> kept = totals.subList(0, Math.min(totals.size(), MAX_SUBJECTS));
             totals.subList(kept.size(), totals.size()).forEach(each -> written.remove(each.subject()));

@@ -47,8 +47,8 @@ public abstract class StoreHome implements ObjectHome {
         durable.origin().obtainedByKey();
         try {
             if (context.state() == ObjectState.WAITING) {
-                durable.recover(
-                        Objects.requireNonNull(context.object())); // Waits if another thread is already recovering it.
+                // Waits if another thread is already recovering it.
+                durable.recover(Objects.requireNonNull(context.object()));
             }
         } finally {
             if (context.state() == ObjectState.FAILED) {

@@ -45,8 +45,8 @@ public final class StoreBean implements StoreMXBean {
         }
         try {
             new StoreBean(store).registerWith(ManagementFactory.getPlatformMBeanServer());
-            store.environment()
-                    .shown(StoreBean.class); // Also register the runtime's bean, which exposes events and meters.
+            // Also register the runtime's bean, which exposes events and meters.
+            store.environment().shown(StoreBean.class);
         } catch (JMException | RuntimeException failure) {
             ErrorStream.print(RuntimeCode.MBEAN_REGISTRATION_FAILED.with(store, failure));
         } catch (LinkageError withoutManagement) {
@@ -187,10 +187,8 @@ public final class StoreBean implements StoreMXBean {
         try {
             return Compactor.of(store).compactFully();
         } catch (StoreException e) {
-            throw new IllegalStateException(
-                    e
-                            .getMessage()); // Throw a JDK exception, since a JMX client may lack the class of the
-                                            // original exception.
+            // Throw a JDK exception, since a JMX client may lack the class of the original exception.
+            throw new IllegalStateException(e.getMessage());
         }
     }
 

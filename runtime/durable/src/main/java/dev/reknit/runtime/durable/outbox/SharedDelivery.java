@@ -76,8 +76,8 @@ public final class SharedDelivery<T> {
         due = true;
         if (worker == null) {
             Thread created = Daemons.create("reknit-outbox " + name + "." + field, this::run);
-            created.setContextClassLoader(
-                    owner.object().getClass().getClassLoader()); // The handler is application code.
+            // The handler is application code.
+            created.setContextClassLoader(owner.object().getClass().getClassLoader());
             created.start();
             worker = created;
             RUNNING.incrementAndGet();

@@ -76,13 +76,12 @@ final class Homes implements OtherStores {
             StoreMonitor.install(opened);
             opened.announce(loader);
             known = new LocalHome(opened, assembly);
-            local.put(
-                    name,
-                    known); // Register the store first: a store that this one asks for an outcome may in turn have to
+            // Register the store first: a store that this one asks for an outcome may in turn have to
+            local.put(name, known);
             // ask this one.
-            if (!store
-                    .isStandby()) { // Asking for the outcome of an undecided transaction decides that outcome, and only
-                                    // the primary site may decide.
+            // Asking for the outcome of an undecided transaction decides that outcome, and only the primary site may
+            // decide.
+            if (!store.isStandby()) {
                 start(opened, loader);
             }
         }

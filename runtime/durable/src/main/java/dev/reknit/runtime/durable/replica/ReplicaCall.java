@@ -189,8 +189,8 @@ final class ReplicaCall {
         List<Attempt> failed = new ArrayList<>(List.of(first));
         for (Replica each : successors()) {
             if (!round.isFit(each.number()) && replicas.isLarge() && isRefusedByMost(failed)) {
-                break; // Stop here; otherwise each expected exception would cause the state to be copied for a broken
-                       // replica.
+                // Stop here; otherwise each expected exception would cause the state to be copied for a broken replica.
+                break;
             }
             try {
                 Attempt attempt = takeOver(each, Fields.describe(first.failure), began);
@@ -372,10 +372,8 @@ final class ReplicaCall {
                 poll.voters.stream().filter(Replica::isInLine).findFirst().orElseThrow();
         arguments = copies.hasParts() ? copies.moveTo(next) : arguments;
         next.apart(() -> promote(next));
-        durable.unsaved()
-                .pending()
-                .replaced(); // Save the whole state again, since the store may have checkpoints of the outvoted
-                             // primary's wrong state.
+        // Save the whole state again, since the store may have checkpoints of the outvoted primary's wrong state.
+        durable.unsaved().pending().replaced();
         durable.unsaved().inLine();
         durable.checkpointer().changedOutside();
         promoted(

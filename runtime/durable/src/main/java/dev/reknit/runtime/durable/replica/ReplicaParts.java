@@ -145,9 +145,8 @@ final class ReplicaParts implements ObjectTable.Listener {
     @Override
     public void written(Object object) {
         Marked marked = (Marked) object;
-        boolean unused = keeper().keep(
-                        marked,
-                        keeper().number(marked)); // Keep watching the object, so that the next write is detected too.
+        // Keep watching the object, so that the next write is detected too.
+        boolean unused = keeper().keep(marked, keeper().number(marked));
         if (InstanceLock.of(self).isHeldByCurrentThread()) {
             return;
         }

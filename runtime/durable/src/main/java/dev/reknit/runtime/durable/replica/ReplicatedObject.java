@@ -475,9 +475,8 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             }
             checkFinalFields(decoding.differingFinalFields());
             stateBytes = state.length;
-            parts.keeper()
-                    .retire(); // Retire the keeper only now: filling the parts of a retired keeper is reported as a
-                               // lost write.
+            // Retire the keeper only now: filling the parts of a retired keeper is reported as a lost write.
+            parts.keeper().retire();
             parts = new ReplicaParts(self, identity, types);
             parts.watchAll();
             parts.fingerprints().loadLabels(image.labels(), decoding);

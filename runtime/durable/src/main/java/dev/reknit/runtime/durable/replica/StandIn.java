@@ -95,8 +95,8 @@ public final class StandIn {
         for (TimedCall each : saved.later()) {
             Throwable failure = replica.make(each.call(), each.millis()).failure();
             if (failure instanceof NullPointerException || failure instanceof LinkageError) {
-                return null; // The method may depend on something that the application sets up, and that a stand-in
-                             // lacks.
+                // The method may depend on something that the application sets up, and that a stand-in lacks.
+                return null;
             }
             index = each.index();
         }

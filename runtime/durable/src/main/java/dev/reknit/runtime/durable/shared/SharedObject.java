@@ -300,10 +300,9 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     @Override
     public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean needed) {
         if (reason == CheckpointReason.ASKED && isRetained() && UndoLog.current() == null) {
-            checkpoint(
-                    reason,
-                    needed); // Write the checkpoint on this thread, because the caller holds the row lock while it
-                             // waits for the checkpoint.
+            // Write the checkpoint on this thread, because the caller holds the row lock while it waits for the
+            // checkpoint.
+            checkpoint(reason, needed);
             return CompletableFuture.completedFuture(null);
         }
         if (reason == CheckpointReason.LOG_SIZE && fileRequested.getAndSet(true)) {

@@ -63,8 +63,8 @@ public final class SpliceRecorder {
         SpliceRecorder recorder = new SpliceRecorder(lock);
         source.recorder = recorder;
         source.recorderEnded();
-        recorder.size =
-                sizeOf(collection); // Read the size last, after the recorder is attached, so that a concurrent change
+        // Read the size last, after the recorder is attached, so that a concurrent change
+        recorder.size = sizeOf(collection);
         // invalidates the recorder.
         return recorder;
     }
