@@ -104,9 +104,8 @@ final class AdviceChain extends ReflectiveMethodInvocation {
                     perAttempt.add(each);
                 }
             } else if (each instanceof CacheInterceptor && unknown <= 1) {
-                // Caching is moved outside the transaction only, because a cache hit must not skip an
+                // Caching is moved outside the transaction only, because a cache hit must not skip an aspect.
                 perCall.add(each);
-                // aspect.
             } else {
                 perAttempt.add(each);
                 unknown++;

@@ -129,10 +129,9 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
                 test.close();
             }
         }
-        // The context would return the class loader of the closing thread. DevTools
+        // The context would return the class loader of the closing thread. DevTools loads the application with a
+        // SmartClassLoader, and replaces that loader on each restart.
         ClassLoader loader = beans.getBeanClassLoader();
-        // loads the application with a SmartClassLoader, and replaces that loader on
-        // each restart.
         if (OPEN.isEmpty()
                 && ownsStores
                 && loader instanceof SmartClassLoader

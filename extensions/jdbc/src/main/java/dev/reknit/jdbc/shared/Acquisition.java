@@ -127,7 +127,7 @@ final class Acquisition {
     private Optional<Acquired> create(long term) throws IOException {
         return database.transact((connection, again) -> {
             if (migration.list(connection, name)) {
-                // The failure is transient if the row was deleted in the meantime.
+                // The row may just have been deleted; SQL state 40001 marks the exception as transient.
                 if (rows.find(connection, name) == null) {
                     throw new SQLException(
                             "its row in reknit_object is missing. Restore all reknit_ tables together", "40001");

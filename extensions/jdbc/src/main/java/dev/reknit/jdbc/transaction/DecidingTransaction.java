@@ -79,7 +79,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
 
     private @Nullable Dialect dialect;
 
-    /** Whether the last statement was DDL that had no rows to commit. */
+    /** Whether the last accepted statement was DDL that causes an implicit commit. */
     private boolean followsDdl;
 
     DecidingTransaction(TransactionSource source) {

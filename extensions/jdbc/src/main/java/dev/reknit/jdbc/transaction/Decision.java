@@ -47,9 +47,8 @@ final class Decision {
                         ? CarriedTails.insert(connection, table, table.schema(), log)
                         : null;
                 if (tail == null) {
-                    log.log().hasten(log.position()); // Start the store's write now, so that it overlaps with the
-                    // insert of
-                    // the row.
+                    // Start the store's write now, so that it overlaps with the insert of the row.
+                    log.log().hasten(log.position());
                 } else if (first == null) {
                     first = log;
                     firstTail = tail;

@@ -111,8 +111,9 @@ public final class JoinedConnection implements InvocationHandler {
             case "setReadOnly":
                 isDeclaredReadOnly = Boolean.TRUE.equals(first);
                 if (AtomicUnit.current() != null && (free() == null || isDeclaredReadOnly)) {
-                    return null; // Ignore the hint: it concerns only a part of the unit's transaction, and must not
-                    // apply to the rest.
+                    // Ignore the hint: it concerns only a part of the unit's transaction, and must not apply to the
+                    // rest.
+                    return null;
                 }
                 break;
             case "commit", "rollback":

@@ -101,9 +101,8 @@ final class QueryScopes {
         try {
             transaction.onConnection(connection -> Sql.run(connection, sql));
         } catch (SQLException failure) {
-            // The failure may belong to a streamed result, which the driver has read before this
+            // The failure may belong to a streamed result, which the driver has read before this statement.
             transaction.failed(failure);
-            // statement.
             throw failure;
         }
     }

@@ -222,8 +222,8 @@ final class Engine {
             StoredRun current =
                     halt.getCause() == null && !unreleased.containsKey(run) ? run : store.find(run.name(), run.key());
             boolean active = current != null && current.isActive();
-            if (active) { // The run may have ended in a write whose answer was lost, and that end must not be
-                // overwritten.
+            // The run may have ended in a write whose answer was lost, and that end must not be overwritten.
+            if (active) {
                 StoredRecord last = halt.unwritten;
                 boolean isMissing = last != null && store.history(run).size() == last.index();
                 store.release(run, halt.state, halt.due, halt.reason, isMissing ? last : null);

@@ -220,8 +220,8 @@ final class Execution {
                 recordClock();
             }
             position++;
-            checkCancel(); // Check for cancellation first, so that a run that is blocked by an error can still be
-            // compensated.
+            // Check for cancellation first, so that a run that is blocked by an error can still be compensated.
+            checkCancel();
             if (failure != null) {
                 checkOutcome(failure);
                 checkProgrammingError(failure);

@@ -481,8 +481,8 @@ public final class FolderRunStore implements RunStore {
                     each.releaseRestored();
                 }
             }
-            forEach(this::enqueue); // Queue the runs again, because a claim drops the queue entry of a run that is
-            // held back.
+            // Queue the runs again, because a claim drops the queue entry of a run that is held back.
+            forEach(this::enqueue);
         }
         paused = value;
     }

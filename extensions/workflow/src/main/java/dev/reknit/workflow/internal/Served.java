@@ -115,8 +115,8 @@ final class Served {
                 }
                 return new RunHandle(this, run, null);
             }
-            if (run.id().equals(withoutStart)) { // The run has no start record, so it is damaged; its execution reports
-                // that.
+            // The run has no start record, so it is damaged; its execution reports that.
+            if (run.id().equals(withoutStart)) {
                 return new RunHandle(this, run, null);
             }
             withoutStart = run.id();

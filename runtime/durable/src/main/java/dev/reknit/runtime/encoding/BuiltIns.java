@@ -59,9 +59,8 @@ enum BuiltIns {
         }
         Optional<Serializer> found = BY_NAME.get(name);
         if (found == null) {
-            // Not computeIfAbsent: the search initializes classes, so it must not hold a lock of the
+            // Not computeIfAbsent: the search initializes classes, so it must not hold a lock of the map.
             found = search(name);
-            // map.
             BY_NAME.put(name, found);
         }
         return found.orElse(null);

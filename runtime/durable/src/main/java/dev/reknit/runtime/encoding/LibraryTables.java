@@ -49,8 +49,8 @@ final class LibraryTables {
             Set<?> keys = table instanceof Map<?, ?> map ? map.keySet() : (Set<?>) table;
             return new ArrayList<>(keys).stream().allMatch(keys::contains);
         } catch (RuntimeException unreadable) {
-            return true; // An earlier version may have dropped the table's contents. The rest of the state must still
-            // load.
+            // An earlier version may have dropped the table's contents. The rest of the state must still load.
+            return true;
         }
     }
 

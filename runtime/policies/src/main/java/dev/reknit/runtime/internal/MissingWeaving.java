@@ -43,8 +43,9 @@ public final class MissingWeaving {
             return;
         }
         @SuppressWarnings(
-                "unchecked") // The cast is unchecked because this module cannot name the agent's types: the agent
-                             // depends on the runtime.
+                // The cast is unchecked because this module cannot name the agent's types: the agent depends on the
+                // runtime.
+                "unchecked")
         Consumer<List<Path>> attach = (Consumer<List<Path>>) agent;
         attach.accept(Stream.ofNullable(main == null ? null : location(main)).toList());
     }

@@ -108,9 +108,9 @@ final class LockFile implements AutoCloseable {
     boolean tryLock() throws IOException {
         String tombstone = "";
         for (int i = 0; i < TRIES; i++) {
-            // Lock before reading. Otherwise another process could acquire and release the lock after
+            // Lock before reading. Otherwise another process could acquire and release the lock after the token was
+            // read.
             boolean locked = lock();
-            // the token was read.
             String text = read();
             content = Content.of(text);
             // If the reopened file contains the same tombstone, a crash has interrupted its deletion, and the file can
@@ -123,9 +123,8 @@ final class LockFile implements AutoCloseable {
                 file.close();
                 file = new RandomAccessFile(path.toFile(), "rw");
             } else {
-                // The file names no holder, so a sweep may be holding the lock briefly. Wait and
+                // The file names no holder, so a sweep may be holding the lock briefly. Wait and try again.
                 LockSupport.parkNanos(1_000_000);
-                // try again.
             }
         }
         return false;

@@ -106,8 +106,8 @@ final class Group implements InvocationHandler {
             return slot;
         }
         if (from.strategy() == Strategy.ROUND_ROBIN) {
-            turns.decrementAndGet(); // Undo the increment, so that the PoolCall that takes over gets the same
-            // round-robin turn.
+            // Undo the increment, so that the PoolCall that takes over gets the same round-robin turn.
+            turns.decrementAndGet();
         }
         return null;
     }
@@ -246,9 +246,8 @@ final class Group implements InvocationHandler {
                 prober.joined(plan, made, before);
                 return made;
             }
-            // Reuse the instances already read, because the source may be a stream, which cannot be read
+            // Reuse the instances already read, because the source may be a stream, which cannot be read again.
             given = members != null ? members : all;
-            // again.
         }
     }
 

@@ -94,8 +94,9 @@ final class FolderMemberStore implements MemberStore {
         try {
             Files.move(cell.resolve(before.name + HEAD), cell.resolve(name + HEAD), StandardCopyOption.ATOMIC_MOVE);
         } catch (NoSuchFileException overtaken) {
-            return false; // Leave the new version's file for the next writer to delete: NFS can throw this even if the
-            // rename has succeeded.
+            // Leave the new version's file for the next writer to delete: NFS can throw this even if the rename has
+            // succeeded.
+            return false;
         }
         SharedFiles.sync(cell);
         synced.put(number, name);

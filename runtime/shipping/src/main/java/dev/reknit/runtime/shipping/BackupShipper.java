@@ -155,8 +155,8 @@ final class BackupShipper {
                     .findFirst()
                     .orElse(new CopyAudit.Repository(List.of(), null));
         } finally {
-            checkUnchanged(now); // Check for changes even on failure, so that a concurrent deletion is not mistaken for
-            // damage.
+            // Check for changes even on failure, so that a concurrent deletion is not mistaken for damage.
+            checkUnchanged(now);
         }
         if (!audit.damage().isEmpty()) {
             // Lost files cannot be distinguished from deleted files, so the site keeps all missing files until the

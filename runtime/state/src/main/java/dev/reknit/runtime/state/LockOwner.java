@@ -24,9 +24,8 @@ record LockOwner(long waitsFor, @Nullable String lock, String text) {
         try {
             ThreadInfo info = Bean.THREADS.getThreadInfo(number);
             if (info != null && info.getLockName() != null && info.getThreadState() != Thread.State.BLOCKED) {
-                // The stack trace is requested only in this case, because taking it stops all threads of
+                // The stack trace is requested only in this case, because taking it stops all threads of the JVM.
                 info = Bean.THREADS.getThreadInfo(number, 1);
-                // the JVM.
             }
             return info == null || info.getLockName() == null ? UNKNOWN : of(info);
         } catch (LinkageError | SecurityException withoutManagement) {

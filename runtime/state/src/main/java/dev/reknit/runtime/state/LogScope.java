@@ -718,9 +718,9 @@ final class LogScope extends Scope {
     }
 
     /**
-     * Returns whether enough entries are redundant to justify scanning this scope's entries. Otherwise the enclosing
-     * scope can drop them later; this keeps a deep recursion from taking quadratic time. Neither this decision nor the
-     * entries depend on scopes further out.
+     * Returns whether to scan this scope for redundant entries now. If too few are redundant, the enclosing scope can
+     * drop them later; this keeps a deep recursion from taking quadratic time. The answer depends only on this scope, so
+     * it is the same at any depth of nesting.
      *
      * @param differs whether the scope has copies or array entries, whose redundancy is not counted
      */

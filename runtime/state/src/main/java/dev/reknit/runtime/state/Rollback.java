@@ -75,9 +75,9 @@ final class Rollback {
         if (left < count) {
             List<Saved<?, ?>> contents = new ArrayList<>();
             touched.subList(left, count).forEach(each -> contents.addAll(each.before));
-            // With an object count of 1, this snapshot adds nothing to the field "restored". Changed
+            // With an object count of 1, this snapshot adds nothing to the field "restored". Changed objects are
+            // already counted by their log entries.
             GraphSnapshot snapshot = new GraphSnapshot(contents, List.of(), 1);
-            // objects are already counted by their log entries.
             ofTouches.add(snapshot);
             restore(snapshot);
         }

@@ -25,9 +25,8 @@ final class Sharers {
     static void add(Object object, long keeper, long claim) {
         Map<Long, Long> claims = Objects.requireNonNull(CLAIMS.get(object, any -> new HashMap<>(2)));
         if (claims.put(keeper, claim) == null && Integer.bitCount(claims.size()) == 1) {
-            // Drop the claims of keepers that are no longer open, since an object may outlive
+            // Drop the claims of keepers that are no longer open, since an object may outlive many keepers.
             claims.keySet().removeIf(each -> Keeper.open(each) == null);
-            // many keepers.
         }
     }
 

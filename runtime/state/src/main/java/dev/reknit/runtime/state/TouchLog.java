@@ -34,8 +34,9 @@ public final class TouchLog {
         @Override
         protected Boolean computeValue(Class<?> type) {
             if (type.isHidden() && Serializable.class.isAssignableFrom(type)) {
-                return false; // The class may be a serializable method reference, which keeps its original target to
-                // preserve its serial form.
+                // The class may be a serializable method reference, which keeps its original target to preserve its
+                // serial form.
+                return false;
             }
             try {
                 return hasMarker(type.isHidden() || type.isInterface() ? type.getNestHost() : type);

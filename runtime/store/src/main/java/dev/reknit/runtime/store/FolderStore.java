@@ -214,9 +214,9 @@ public final class FolderStore implements Store {
     @Override
     public List<String> unreadable() {
         try {
-            // The folder is listed before and after the snapshots are read, since snapshots may be
+            // The folder is listed before and after the snapshots are read, since snapshots may be created or deleted
+            // meanwhile.
             Set<String> unknown = new HashSet<>(folder.list());
-            // created or deleted meanwhile.
             snapshots().forEach(each -> unknown.remove(each.file()));
             return folder.list().stream()
                     .filter(each -> each.contains(Repair.ASIDE)

@@ -118,9 +118,8 @@ public final class InlineStore implements Store {
     public void hasten(long position) {
         if (durable < position) {
             BACKGROUND.execute(() -> {
-                // Retry later: waiting for the lock in the shared pool would delay the commits
+                // Retry later: waiting for the lock in the shared pool would delay the commits of other objects.
                 if (writing.isLocked()) {
-                    // of other objects.
                     commitLater(Math.max(settings.delayNanos(Durability.ASYNC), 1_000_000));
                 } else {
                     tryCommit();

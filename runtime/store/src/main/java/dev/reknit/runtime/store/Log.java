@@ -303,8 +303,8 @@ public final class Log implements AutoCloseable {
             for (long first : firsts.headSet(kept)) {
                 access.deleteSegment(first);
                 firsts.remove(first);
-                folder.sync(); // Fsync each deletion: if a crash undid this one but kept the next, the log would have
-                // a gap.
+                // Fsync each deletion: if a crash undid this one but kept the next, the log would have a gap.
+                folder.sync();
             }
         } catch (IOException e) {
             throw new StoreException("Cannot prune the journal in " + folder + ": " + Advice.on(e) + ".", e);

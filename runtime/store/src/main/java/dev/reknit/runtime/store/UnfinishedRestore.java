@@ -39,8 +39,9 @@ public final class UnfinishedRestore implements Folder {
             ByteBuffer magic = ByteBuffer.allocate(Long.BYTES);
             file.read(0, magic);
             if (magic.getLong(0) == StoreLayout.REPAIR_MAGIC) {
-                return ""; // The marker is that of an interrupted repair, and has no note. Only the whole store can be
-                // replaced then.
+                // The marker is that of an interrupted repair, and has no note. Only the whole store can be replaced
+                // then.
+                return "";
             }
             ByteBuffer note = ByteBuffer.allocate((int) Math.max(0, file.size() - Long.BYTES));
             file.read(Long.BYTES, note);

@@ -146,8 +146,9 @@ public final class Calls {
         }
         pending.end(sent);
         if (made.outcome().failure() != null) {
-            memory.clear(); // Keep a successful call in the memory, because a timeout may still replace its result
-            // and cause another attempt.
+            // Keep a successful call in the memory, because a timeout may still replace its result and cause another
+            // attempt.
+            memory.clear();
         }
         try {
             return made.get(replica);

@@ -83,8 +83,8 @@ public final class Tls {
      * @throws IllegalArgumentException if the new ones are invalid; the previous ones stay in use
      */
     @SuppressWarnings(
-            "ReferenceEquality") // If only the trusted certificates have changed, the identity is a new but equal
-    // instance.
+            // If only the trusted certificates have changed, the identity is a new but equal instance.
+            "ReferenceEquality")
     public boolean reload() {
         Identity loaded = credentials.load();
         if (loaded == identity) {

@@ -94,9 +94,9 @@ public final class ClusterObjects {
         while (true) {
             // Otherwise an earlier attempt has already sent the call, which may have been applied.
             if (memory.content() == null) {
-                // Catch up first. If a gap were found only later, the state copied to fill it could
+                // Catch up first. If a gap were found only later, the state copied to fill it could already include
+                // this call.
                 reads.awaitOnce(method);
-                // already include this call.
                 create(replica, method);
                 checkUsable(replica, method, false);
             }

@@ -209,9 +209,8 @@ public final class Outcomes implements Calls.OutcomeWaits {
         try {
             boolean unused = transfers.copy(own, transfers.others(), ObjectState::hasGap);
             if (own.stream().anyMatch(each -> !each.hasGap())) {
-                // Request a snapshot, because this member could not recompute the copied states
+                // Request a snapshot, because this member could not recompute the copied states after a restart.
                 node.machine().saveSoon();
-                // after a restart.
             }
         } finally {
             own.forEach(copying::remove);

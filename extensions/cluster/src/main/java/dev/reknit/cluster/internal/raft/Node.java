@@ -212,9 +212,8 @@ public final class Node implements AutoCloseable {
     /** Creates the Raft group locally: with this member as its only voter, or empty until the leader admits it. */
     public synchronized void enter(boolean alone, long clusterGeneration) throws IOException {
         if (alone && division() != null) {
-            // This member created a group earlier, but crashed before writing its first
+            // This member created a group earlier, but crashed before writing its first entry.
             Path unused = startAsNewMember();
-            // entry.
         }
         if (division() == null) {
             folder.join(clusterGeneration);

@@ -90,8 +90,9 @@ public final class Trials {
             results.add(result);
             outcomes.add(outcome);
             if (outcome.failure() == null && result.encoded().length == 0) {
-                break; // The result is not encoded, so the caller gets the instance's own object, which a later call
-                // could change.
+                // The result is not encoded, so the caller gets the instance's own object, which a later call could
+                // change.
+                break;
             }
         }
         byte[] fingerprint = trial.fingerprint();

@@ -286,9 +286,8 @@ public final class PendingChanges {
         logged.add(encoded);
         changed.clear();
         if (!underWay.isEmpty()) {
-            // Replaced instead of cleared, because the task that writes the file may hold
+            // Replaced instead of cleared, because the task that writes the file may hold the same set.
             underWay = ChangedParts.nothing();
-            // the same set.
         }
         if (unlogged != Unlogged.NONE) {
             unlogged = Unlogged.NONE;

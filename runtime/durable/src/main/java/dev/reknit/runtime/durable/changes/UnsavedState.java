@@ -321,8 +321,8 @@ public final class UnsavedState implements ObjectTable.Listener {
             if (whole || unsaveable == null || has(unsaveable)) {
                 throw failure;
             }
-            pending.changedAnything(); // The unsaveable part is no longer in the state, so saving the whole state can
-            // succeed.
+            // The unsaveable part is no longer in the state, so saving the whole state can succeed.
+            pending.changedAnything();
             return encodeRecord();
         } finally {
             UndoLog.resume(paused);

@@ -105,8 +105,9 @@ public final class DurableObject {
             if (!context.store().store().isStandby()) {
                 store.recordFormerNames(context, formerNames);
                 if (recovery.hasReplayed() && !calls.replaysCalls()) {
-                    calls.commitWholeState(); // Committing the whole state ensures that the commands of an earlier
-                    // journal mode are never replayed again.
+                    // Committing the whole state ensures that the commands of an earlier journal mode are never
+                    // replayed again.
+                    calls.commitWholeState();
                 }
             }
             context.recovered();

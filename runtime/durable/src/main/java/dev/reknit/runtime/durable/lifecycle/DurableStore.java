@@ -314,8 +314,8 @@ public final class DurableStore {
                 try {
                     deletion.begin(identities);
                 } finally {
-                    claims.free(identities); // The claims are freed only now, even if the calling thread has stopped
-                    // waiting.
+                    // The claims are freed only now, even if the calling thread has stopped waiting.
+                    claims.free(identities);
                 }
                 deletion.end();
             });

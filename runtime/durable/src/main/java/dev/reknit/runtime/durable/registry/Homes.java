@@ -76,11 +76,10 @@ final class Homes implements OtherStores {
             StoreMonitor.install(opened);
             opened.announce(loader);
             known = new LocalHome(opened, assembly);
-            // Register the store first: a store that this one asks for an outcome may in turn have to
-            local.put(name, known);
-            // ask this one.
+            // Register the store first: a store that this one asks for an outcome may in turn have to ask this one.
             // Asking for the outcome of an undecided transaction decides that outcome, and only the primary site may
             // decide.
+            local.put(name, known);
             if (!store.isStandby()) {
                 start(opened, loader);
             }

@@ -206,8 +206,9 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
             if (first == last) {
                 nodes.splicedAtEnd(left == nodes.end, right == nodes.end, Math.max(0, -grown), Math.max(0, grown));
             } else {
-                nodes.changedAnywhere(); // The store then compares the list with its saved contents, and so does not
-                // write the restored elements again.
+                // The store then compares the list with its saved contents, and so does not write the restored elements
+                // again.
+                nodes.changedAnywhere();
             }
         }
 

@@ -63,9 +63,8 @@ public final class SpliceRecorder {
         SpliceRecorder recorder = new SpliceRecorder(lock);
         source.recorder = recorder;
         source.recorderEnded();
-        // Read the size last, after the recorder is attached, so that a concurrent change
+        // Read the size last, after the recorder is attached, so that a concurrent change invalidates the recorder.
         recorder.size = sizeOf(collection);
-        // invalidates the recorder.
         return recorder;
     }
 
@@ -106,19 +105,15 @@ public final class SpliceRecorder {
     /** Returns whether this recorder has recorded every change of the collection, under the given lock. */
     public boolean isComplete(Object collection, InstanceLock held) {
         SpliceSource source = source(collection);
+        // isChanging() is checked first: once it returns false, every finished change has been reported.
+        // The size of a concurrent queue is not checked, because counting its nodes takes linear time.
         return source != null
-                && !source
-                        .isChanging() // isChanging() is checked first: once it returns false, every finished change has
-                // been reported.
+                && !source.isChanging()
                 && !invalid
                 && !updating
                 && lock.refersTo(held)
                 && source.recorder == this
-                && (source instanceof ConcurrentNodes
-                        || size
-                                == sizeOf(
-                                        collection)); // The size of a concurrent queue is not checked, because counting
-        // its nodes takes linear time.
+                && (source instanceof ConcurrentNodes || size == sizeOf(collection));
     }
 
     /** Returns the number of splices, which are in ascending order. */

@@ -167,9 +167,8 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         Objects.requireNonNull(function);
         UndoLog log = UndoLog.current();
         V present = isEmpty() ? null : super.get(key);
-        // In a scope, log a present key too, as earlier releases did: the hashes of the undo
+        // In a scope, log a present key too, as earlier releases did: the hashes of the undo log must match theirs.
         if (log != null || present == null) {
-            // log must match theirs.
             contents.putting(key, log);
         }
         if (present != null) {
