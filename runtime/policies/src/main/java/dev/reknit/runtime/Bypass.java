@@ -58,7 +58,7 @@ final class Bypass {
         return way;
     }
 
-    /** Makes a call that this bypass {@link #takes}, and returns its result as a finished run. */
+    /** Executes a call for which {@link #takes} returned true, and returns its result as a finished run. */
     Run runBody(@Nullable Object self, @Nullable Object[] arguments) {
         ContainerTransactions container = isMarked() ? null : lackingTransaction(self);
         MARK.set(null);

@@ -87,7 +87,10 @@ final class CallDriver {
         return run.layers().proceed();
     }
 
-    /** Layers should return a stage only for asynchronous methods. If one does so here, the caller waits for it. */
+    /**
+     * Blocks until a layer's pending admission completes. Layers should return a stage only for asynchronous methods,
+     * but if one does so for a blocking call, the caller waits for that stage.
+     */
     private static Step admission(LayerChain layers) {
         CompletableFuture<?> admission = layers.admission().toCompletableFuture();
         try {

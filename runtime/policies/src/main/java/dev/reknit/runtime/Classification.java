@@ -49,8 +49,8 @@ public final class Classification {
     /** A holder class, so that successful calls do not load {@link Verdict}. */
     private static final class Unreadable {
         /**
-         * The verdict for an unreadable response. All policies treat it as an answer, except for breakers, which cannot
-         * know whether the callee has failed.
+         * The verdict for an unreadable response. All policies treat such a response as a normal answer, except for
+         * breakers, which cannot know whether the callee has failed.
          */
         static final Verdict VERDICT = new Verdict(false, Repeat.NEVER, Duration.ZERO);
     }
@@ -270,7 +270,7 @@ public final class Classification {
         return verdict;
     }
 
-    /** The default value of maxRetryAfter. */
+    /** Returns whether an earlier request may have been sent, judging by the suppressed exceptions in a cause chain. */
     private boolean wasSentEarlier(@Nullable Object self, List<Throwable> chain) {
         return chain.stream()
                 .flatMap(each -> Arrays.stream(each.getSuppressed()))

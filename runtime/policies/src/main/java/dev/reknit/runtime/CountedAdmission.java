@@ -16,7 +16,7 @@ record CountedAdmission(
         Admission admission,
         SuccessCount successes,
         @Nullable Sampling sampling) implements Admission {
-    /** Replaces {@link #QUIET}, for which woven code would not call {@link #leave}. */
+    /** The ticket that replaces {@link #QUIET}, because woven code does not call {@link #leave} for a quiet ticket. */
     static final long COUNTED = Long.MIN_VALUE + 2;
 
     @Override

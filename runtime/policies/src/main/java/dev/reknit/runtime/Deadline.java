@@ -27,7 +27,7 @@ public final class Deadline {
 
     private static final ThreadLocal<@Nullable Deadline> BOUND = new ThreadLocal<>();
 
-    /** Supplies the clock; null for no deadline. */
+    /** The environment that supplies the clock; null if there is no deadline. */
     private final @Nullable Environment environment;
 
     private final long atNanos;

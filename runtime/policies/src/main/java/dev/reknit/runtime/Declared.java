@@ -49,8 +49,8 @@ public final class Declared {
 
     private final @Nullable Guards guards;
 
-    // The methods and types from which the method may inherit an annotation, nearest first, and the names of Reknit's
-    // annotations in all of them. Each field is computed on first use; a race only repeats the computation.
+    // The methods and types of the class hierarchy from which the method may inherit an annotation, nearest first. Like
+    // the next two fields, it is computed on first use; a race only repeats the computation.
     private volatile @Nullable List<AnnotatedElement> classPlaces;
     private volatile @Nullable List<AnnotatedElement> interfacePlaces;
     private volatile @Nullable Set<String> mentioned;
@@ -159,7 +159,10 @@ public final class Declared {
         return ownName(type).equals("Configured") || QUALIFIERS.contains(ownName(type));
     }
 
-    /** Returns the simple name of one of Reknit's annotations, else "". Comparing names loads no other annotation. */
+    /**
+     * Returns the simple name of a type if it is one of Reknit's annotations, and otherwise "". Comparing names avoids
+     * loading other annotation classes.
+     */
     private static String ownName(Class<?> type) {
         return type.getPackageName().equals(OURS) ? type.getSimpleName() : "";
     }

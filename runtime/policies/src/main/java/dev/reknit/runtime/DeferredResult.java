@@ -45,7 +45,7 @@ public interface DeferredResult<T> {
     T defer(Call<T> call);
 
     /**
-     * A call of a guarded method that was not made yet.
+     * A call of a guarded method that has not been executed yet.
      *
      * @param <T> the type of the results
      */

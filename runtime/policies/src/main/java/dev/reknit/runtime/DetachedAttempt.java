@@ -146,7 +146,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
             failure = thrown;
         }
         synchronized (this) {
-            // A later interrupt would hit the next task of this thread.
+            // Clear the thread, because a later interrupt would hit this thread's next task.
             thread = null;
             boolean ignored = Thread.interrupted();
         }

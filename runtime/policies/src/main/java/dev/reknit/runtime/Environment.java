@@ -75,8 +75,8 @@ public final class Environment {
     private final Metrics metrics = new Metrics(callbacks, callbacks);
 
     /**
-     * The cached ways of each gate in this environment. The ways of the system environment are held by the gates
-     * themselves.
+     * The cached {@code Way}s (resolved policy chains) of each gate in this environment. Those of the system
+     * environment are held by the gates themselves.
      */
     private final Map<Gate, WayCache> ways = new ConcurrentHashMap<>();
 
@@ -88,10 +88,10 @@ public final class Environment {
     /** Whether the log and the flight recorder have yet to be added to the listeners. */
     private volatile boolean lacksDefaultListeners;
 
-    /** Held while SLF4J starts. */
+    /** The lock that is held while SLF4J initializes. */
     private final ReentrantLock logStart = new ReentrantLock();
 
-    /** Whether stderr was removed as a listener, perhaps before it was added. Guarded by this. */
+    /** Whether the stderr listener was removed, possibly before it was added as a default listener. Guarded by this. */
     private boolean withoutErrorStream;
 
     private volatile boolean followed;
@@ -105,7 +105,7 @@ public final class Environment {
     /** The source of the objects that annotations name by class. Shared by all environments. */
     private static volatile @Nullable InstanceSource instances;
 
-    /** Created on first use. */
+    /** The watch that tracks the deadlines of calls; created on first use. */
     private volatile @Nullable Watch watch;
 
     /**
@@ -590,8 +590,8 @@ public final class Environment {
                 StackReserve.require();
                 addDefaultListeners();
             } catch (VirtualMachineError noRoom) {
-                // The next event tries again. The stack is checked first, because a logging library whose
-                // initialization overflows the stack stays broken.
+                // The next event tries again to add the default listeners. The free stack space is checked first,
+                // because a logging library whose initialization overflows the stack stays broken.
             }
         }
         return listeners;

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
- * Controls when gates may skip the lookup of the environment and of the receiver's way. A gate caches the result in
- * plain fields, and this class clears those fields whenever the result may be stale. While any thread is bound to an
- * environment, no gate caches anything.
+ * Controls when gates may skip looking up the environment and the receiver's {@code Way}, its resolved policy chain. A
+ * gate caches the result in plain fields, and this class clears those fields whenever the result may be stale. While
+ * any thread is bound to an environment, no gate caches anything.
  */
 final class FastPaths {
     private static final Set<Gate> GATES = Collections.newSetFromMap(new WeakHashMap<>());

@@ -34,7 +34,10 @@ public final class FutureInterface implements DeferredResult<Object> {
     /** The completion callback that such interfaces add to {@link Future}. */
     private static final String LISTENER = "addListener(Ljava/lang/Runnable;Ljava/util/concurrent/Executor;)V";
 
-    /** Initialized only for a method that returns such an interface. */
+    /**
+     * Holds the methods that the proxy can implement. This class is initialized only if a guarded method returns a
+     * library's future interface.
+     */
     private static final class Answered {
         static final Set<String> METHODS = Stream.concat(
                         Stream.of(LISTENER),

@@ -66,8 +66,9 @@ public final class Gate {
     private final boolean declaredQuiet;
 
     /**
-     * Whether a call may skip the lookup of its way. Not volatile, because that would keep the JIT compiler from
-     * merging the calls of nested gates (0.7 ns each). A thread that sees a change late uses the previous way.
+     * Whether a call may skip looking up its {@code Way}, the resolved policy chain. Not volatile, because that would
+     * keep the JIT compiler from merging the calls of nested gates (0.7 ns each). A thread that sees a change late uses
+     * the previous way.
      */
     private boolean quiet;
 
@@ -169,8 +170,8 @@ public final class Gate {
     }
 
     /**
-     * Returns whether no policy needs to see a successful call, and no setting could change that. The gate then becomes
-     * quiet, and builds no plan before the first failure.
+     * Returns whether no policy needs to see a successful call, and no setting could change that. If so, later calls
+     * skip the lookup of their way, and no plan is built before the first failure.
      */
     private boolean isUnconfigured() {
         stack.requireOnce();
@@ -253,7 +254,7 @@ public final class Gate {
         return target;
     }
 
-    /** Returns the bypass, which the first call creates. */
+    /** Returns the bypass, creating it on first use. */
     synchronized Bypass bypass() {
         Bypass known = bypass;
         if (known == null) {

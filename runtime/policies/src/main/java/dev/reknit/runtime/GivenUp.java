@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class GivenUp {
     private static final int TABLE_SIZE = 256;
 
-    /** Causes may form a cycle. */
+    /** The maximum number of causes that are examined, since causes may form a cycle. */
     private static final int MAX_CAUSES = 16;
 
     private static final AtomicReferenceArray<@Nullable GivenUp> KNOWN = new AtomicReferenceArray<>(TABLE_SIZE);

@@ -61,7 +61,10 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
         return this;
     }
 
-    /** Returns the adapter for a result that does its work later; null for other results. */
+    /**
+     * Returns the adapter for a result whose work runs after the method has returned, such as a publisher; null for
+     * other results.
+     */
     default @Nullable DeferredResult<?> deferred() {
         return null;
     }

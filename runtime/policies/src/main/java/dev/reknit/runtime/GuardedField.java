@@ -99,7 +99,10 @@ public final class GuardedField {
         return new PlanContext(new GuardedLambda(site, false, List.of(), false), site.owner(), environment);
     }
 
-    /** Reports, once, a result that is declared as {@code Object} and does its work later. */
+    /**
+     * Reports, once, a result that is declared as {@code Object} and whose work runs after the method has returned,
+     * where the policies cannot guard it.
+     */
     public void look(@Nullable Object result) {
         if (result != null && laterWork.isNew(result)) {
             String fix = laterWork.fix(result, false);

@@ -56,7 +56,7 @@ public final class GuardedMethod implements Guarded {
     private final boolean blocking;
     private final @Nullable DeferredResult<?> deferred;
 
-    /** Resolved on first use; a race only repeats the resolution. */
+    /** The invoker of the original body. Resolved on first use; a race only repeats the resolution. */
     private volatile @Nullable Invoker body;
 
     private GuardedMethod(
@@ -201,7 +201,10 @@ public final class GuardedMethod implements Guarded {
         return deferred == null ? this : new GuardedMethod(lookup, method, null, blocking);
     }
 
-    /** Returns false for a class that was woven after loading, or by another engine. */
+    /**
+     * Returns whether the body can be called on its own. It cannot if the class was woven after loading, or by another
+     * engine.
+     */
     @Override
     public boolean hasBody() {
         try {

@@ -1,8 +1,8 @@
 package dev.reknit.runtime;
 
 /**
- * The only policy of a method that declares its idempotency and nothing else. It gives the method a plan, which the
- * method needs in order to mark the enclosing calls.
+ * The only policy of a method that declares its idempotency and nothing else. It gives the method a plan, without which
+ * a non-idempotent call could not mark its enclosing calls as unsafe to repeat.
  */
 final class IdempotencyCheck implements Policy {
     @Override

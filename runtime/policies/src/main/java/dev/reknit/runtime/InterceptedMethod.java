@@ -152,7 +152,10 @@ public final class InterceptedMethod implements Guarded {
         return List.of(new Answer(Throwable.class, fallback));
     }
 
-    /** The policies see the same arguments as for a guard. */
+    /**
+     * Returns the call from the arguments that the policies see, which have the same layout as the arguments of a
+     * guard.
+     */
     private static Call callIn(@Nullable Object[] arguments) {
         return (Call) Objects.requireNonNull(arguments[GuardedLambda.BODY]);
     }

@@ -30,7 +30,7 @@ public final class MethodGuard {
     /** Whether the declared result type is so general that each result has to be checked for deferred work. */
     private final boolean open;
 
-    /** Null unless the method is woven. */
+    /** The bypass of the woven policies; null unless the method is woven. */
     private @Nullable Bypass bypass;
 
     private MethodGuard(Class<?> owner, Gate gate, boolean staged, boolean open) {

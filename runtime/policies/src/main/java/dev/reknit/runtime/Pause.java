@@ -44,8 +44,8 @@ final class Pause {
     }
 
     /**
-     * A scheduled task. The timer, the host and a cancelling caller race to remove the listener, and only the winner
-     * acts.
+     * A scheduled task. The timer, the stopping container and a cancelling caller race to remove the listener, and only
+     * the winner acts.
      */
     private static final class Scheduled implements Cancellable {
         private final Run run;

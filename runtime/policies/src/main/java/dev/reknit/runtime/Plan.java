@@ -124,8 +124,7 @@ final class Plan {
     }
 
     /**
-     * Returns whether the plan has a policy that repeats a call only if no non-idempotent call nested in it forbids the
-     * repetition.
+     * Returns whether the plan has a policy that must check for nested non-idempotent calls before it repeats a call.
      */
     boolean encloses() {
         return encloses;

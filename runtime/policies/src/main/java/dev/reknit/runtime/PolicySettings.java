@@ -30,7 +30,7 @@ public final class PolicySettings<A extends Annotation> {
     private final Class<A> type;
     private final Map<String, Object> values;
 
-    /** By attribute, and then by the name that represents the lambda in the annotation. */
+    /** The lambdas, by attribute and then by the name that represents the lambda in the annotation. */
     private final Map<String, Map<String, Object>> lambdas;
 
     private PolicySettings(Class<A> type, Map<String, Object> values, Map<String, Map<String, Object>> lambdas) {
@@ -177,7 +177,7 @@ public final class PolicySettings<A extends Annotation> {
         Object recorder =
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     asked[0] = method.getName();
-                    // The default value of the return type.
+                    // Return the default value of the method's return type.
                     return Array.get(Array.newInstance(method.getReturnType(), 1), 0);
                 });
         attribute.ask(type.cast(recorder));

@@ -74,7 +74,7 @@ public final class PooledMethod implements Guarded {
         }
     }
 
-    /** Returns the marks of first attempts that are made without a run. */
+    /** Returns the tracker that marks first attempts, which are made without a run. */
     public FirstAttempts firstAttempts() {
         return firstAttempts;
     }

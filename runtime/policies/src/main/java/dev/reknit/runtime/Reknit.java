@@ -92,7 +92,7 @@ public final class Reknit {
         try {
             environment.closeParts();
         } finally {
-            // Last, so that the next leader finds the stores closed.
+            // Release the leases last, so that the next leader finds the stores closed.
             LeaseRegistry.of(environment).close();
         }
     }

@@ -33,7 +33,7 @@ final class Repeats {
     private final @Nullable FirstAttempts firstAttempts;
     private final CallMarks marks;
 
-    /** Whether the attempts need marks of their own. */
+    /** Whether each attempt needs its own mark, which tracks the non-idempotent calls made within the attempt. */
     private final boolean encloses;
 
     /** The pool member of the latest attempt; null for a method. */

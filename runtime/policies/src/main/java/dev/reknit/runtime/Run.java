@@ -75,8 +75,8 @@ public final class Run {
     private final Repeats repeats;
 
     /**
-     * The binding of the mark of the attempt that the woven method makes on the caller's thread. It is closed when the
-     * attempt ends.
+     * The thread binding of the attempt mark, which tracks nested non-idempotent calls, while the woven method makes an
+     * attempt on the caller's thread. The binding is closed when the attempt ends.
      */
     private AttemptMark.@Nullable Binding marked;
 
@@ -432,7 +432,7 @@ public final class Run {
         }
     }
 
-    /** Publishes the start of an attempt, if attempts are followed. */
+    /** Publishes the start of an attempt, if a listener or tracer needs attempt events. */
     void attemptBegins() {
         notStarted = false;
         if (environment.isFollowed() && !method.isPooled()) {
@@ -443,7 +443,10 @@ public final class Run {
         }
     }
 
-    /** Unbinds the mark of the attempt, and publishes its outcome if attempts are followed. */
+    /**
+     * Unbinds the mark of the attempt, and publishes the attempt's outcome if a listener or tracer needs attempt
+     * events.
+     */
     void attemptEnds() {
         if (marked != null) {
             marked.close();
@@ -539,7 +542,7 @@ public final class Run {
         }
     }
 
-    /** Makes each invocation an attempt with its own mark, on whichever thread. */
+    /** An invoker that runs each invocation as an attempt with its own mark, on whichever thread calls it. */
     private final class MarkedAttempt implements Invoker {
         /** The invoker to call; null to call the method's body. */
         private final @Nullable Invoker target;

@@ -62,7 +62,7 @@ final class SuperCalls {
         }
     }
 
-    /** An override in an unwoven class applies none of its annotations. */
+    /** Returns whether an override is woven. An override in an unwoven class applies none of its annotations. */
     private static boolean isWoven(Method override) {
         Class<?> owner = override.getDeclaringClass();
         for (Method each : owner.getDeclaredMethods()) {

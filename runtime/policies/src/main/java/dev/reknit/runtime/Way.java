@@ -60,7 +60,10 @@ public final class Way {
     /** Counts calls that succeed at once; null if they are not counted. */
     private final @Nullable SuccessCount successes;
 
-    /** The adapter for a result that does its work later; null for other results. */
+    /**
+     * The adapter for a result whose work runs after the method has returned, such as a publisher; null for other
+     * results.
+     */
     private final @Nullable DeferredResult<?> deferred;
 
     /** The way without policies, for the result that the adapter returns. */

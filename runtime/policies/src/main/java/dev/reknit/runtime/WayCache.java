@@ -26,7 +26,7 @@ final class WayCache {
     /** The failures to set up the policies; null until a setup has failed. Guarded by this. */
     private @Nullable SetupFailures failures;
 
-    /** Empty until the method has been found. */
+    /** The guarded method; empty until it has been resolved. */
     private volatile Optional<Guarded> method;
 
     private final Environment environment;

@@ -38,7 +38,7 @@ final class StoredGraph {
     private long size;
     private boolean hasEdits;
 
-    /** The total length of {@link #parts}. Of these bytes, {@link #outdated} belong to superseded records. */
+    /** The total length of {@link #parts}, including the bytes of superseded records. */
     private long held;
 
     private long outdated;

@@ -24,7 +24,7 @@ final class TrialEncoding {
     private final Numbers numbers;
     private StateWriter to;
 
-    /** Receives the referenced objects; null if they are not needed. */
+    /** Receives the objects that the encoded object refers to; null if the caller does not need them. */
     private @Nullable Consumer<Object> held;
 
     private boolean byIdentity;

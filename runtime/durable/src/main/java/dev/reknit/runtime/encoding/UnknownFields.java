@@ -23,7 +23,7 @@ final class UnknownFields {
 
     private static final Map<Key, Serializer> FORMS = new ConcurrentHashMap<>();
 
-    /** Whether any object has unknown fields. If not, the lookup is skipped. */
+    /** Whether any object has had unknown fields. While this is false, the cache lookup is skipped. */
     private static volatile boolean any;
 
     /**

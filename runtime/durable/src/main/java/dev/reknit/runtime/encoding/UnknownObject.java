@@ -24,7 +24,10 @@ final class UnknownObject {
         this.fields = new @Nullable Object[fields];
     }
 
-    /** Values are equal by their contents, so that later changes of a map find their keys. */
+    /**
+     * Compares inline values by their contents, so that the saved changes of a map still find the keys that they apply
+     * to. Other objects are compared by identity.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other

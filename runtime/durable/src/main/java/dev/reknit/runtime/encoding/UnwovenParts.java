@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class UnwovenParts {
     private UnwovenParts() {}
 
-    /** Returns whether a named class of the application can be saved neither by woven code nor otherwise. */
+    /** Returns whether a type is a named application class that is not woven and cannot be saved in any other way. */
     static boolean isUnwoven(Class<?> type) {
         return !StateTypes.isPlatform(type)
                 && type.getCanonicalName() != null
@@ -74,7 +74,10 @@ final class UnwovenParts {
         return type.getProtectionDomain().getCodeSource();
     }
 
-    /** Woven code calls members that the weaver adds to superclasses and to neighbours in the package. */
+    /**
+     * Returns whether a failure is a linkage error for a member that the weaver adds. Woven code calls such members in
+     * its superclasses and in other classes of its package.
+     */
     private static boolean lacksWovenMember(@Nullable Throwable failure) {
         return failure instanceof IncompatibleClassChangeError
                 && String.valueOf(failure.getMessage()).contains("reknit");

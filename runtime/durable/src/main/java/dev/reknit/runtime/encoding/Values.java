@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class Values {
     private Values() {}
 
-    /** Creates the serializer for a stored name or a class name; null if it is none of these values. */
+    /**
+     * Creates the serializer for a stored name or a class name. Returns null if the name is not that of a value type
+     * handled by this class.
+     */
     static @Nullable Serializer create(String name) {
         return switch (name) {
             case "java.lang.Boolean" ->
@@ -178,7 +181,10 @@ final class Values {
         return new BigInteger(from.takeText().getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** The language tag identifies most locales, but maps a few to different ones. */
+    /**
+     * Restores a locale from its language tag, or from its language, country and variant in the few cases where the tag
+     * denotes a different locale.
+     */
     private static Locale locale(String language, String country, String variant, String tag) {
         Locale tagged = Locale.forLanguageTag(tag);
         return tagged.getLanguage().equals(language)

@@ -78,7 +78,10 @@ public final class WrittenHash implements WrittenValues {
     /** A larger unmodifiable collection is assumed to predate the call, and its elements are not hashed. */
     private static final int MAX_ELEMENTS = 32;
 
-    /** Like {@link #MAX_ELEMENTS}, for a plain collection, such as one from a stream or a library. */
+    /**
+     * The size limit that replaces {@link #MAX_ELEMENTS} for a plain collection, such as one from a stream or a
+     * library.
+     */
     private static final int MAX_ELEMENTS_OF_PLAIN = 256;
 
     private static final Set<Class<?>> ATOMICS = Set.of(AtomicInteger.class, AtomicLong.class, AtomicReference.class);
@@ -227,13 +230,19 @@ public final class WrittenHash implements WrittenValues {
         }
     }
 
-    /** Only arrays of the state count. Others may be temporary, such as the arguments of a log message. */
+    /**
+     * Returns whether writes to an array are hashed. Only arrays of the state are, since other arrays may be temporary,
+     * such as the arguments of a log message.
+     */
     @Override
     public boolean follows(Object array) {
         return left >= 0 && table.isKnown(array);
     }
 
-    /** Excludes concurrent classes, whose changes cannot be attributed to this call. */
+    /**
+     * Returns whether changes to a copied object are hashed. Concurrent classes are excluded, since their changes
+     * cannot be attributed to this call.
+     */
     @Override
     public boolean followsCopied(Object object) {
         Class<?> type = object.getClass();

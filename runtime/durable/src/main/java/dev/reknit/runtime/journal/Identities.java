@@ -33,7 +33,7 @@ public final class Identities implements CallEncoding.Known {
 
     Identities() {}
 
-    /** Starts over for the next call. */
+    /** Resets this instance for the next call. */
     void begin(JournalOwner owner, UndoLog log) {
         if (this.owner != owner || this.log != log) {
             this.owner = owner;
@@ -84,7 +84,7 @@ public final class Identities implements CallEncoding.Known {
         return count == 0;
     }
 
-    /** Returns the number of bytes that {@link #write} takes. */
+    /** Returns the number of bytes that {@link #write} writes. */
     int length() {
         return Integer.BYTES + count * EACH;
     }

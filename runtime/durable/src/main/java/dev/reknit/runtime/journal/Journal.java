@@ -42,7 +42,10 @@ public final class Journal {
     private final @Nullable String key;
     private final JournaledMethods methods;
 
-    /** Null until the first command, since an object that logs effects needs no buffers. */
+    /**
+     * The reusable buffers for commands. Null until the first command, since an object that logs effects needs no
+     * buffers.
+     */
     private @Nullable CommandBuffers buffers;
 
     /** The classes that arguments may have; null until the object is recovered. */
@@ -67,12 +70,10 @@ public final class Journal {
     /** The time zone and locales of the last declaration; null until a call has read them. */
     private @Nullable Region region;
 
-    /**
-     * Whether the next call on this thread is a replay. The next field records whether the replayed call was rolled
-     * back.
-     */
+    /** Whether the next call on this thread is a replay. */
     private boolean replaying;
 
+    /** Whether the replayed call was rolled back. */
     private boolean takenBack;
 
     /** The arguments of the replayed call that are parts of the state. */
@@ -300,7 +301,10 @@ public final class Journal {
         return shared == null ? buffers().inputs.renew(Digest.mix(buffers().seed, calls)) : shared.next();
     }
 
-    /** Returns the time and randomness of the running call, unless that is replayed or made by replicas. */
+    /**
+     * Returns the time and randomness of the running call. Does not apply to a call that is replayed or executed by
+     * replicas.
+     */
     public RecordedInputs inputs() {
         return buffers().inputs;
     }

@@ -160,7 +160,7 @@ public final class JournalGate {
         Journal journal = owner.journal();
         JournaledMethod method = method(journal.methods());
         if (log.unit() != null) {
-            journal.log().checkOpen(method); // The unit commits the changes.
+            journal.log().checkOpen(method); // The atomic unit commits the changes.
             return new JournaledCall(scope);
         }
         EffectLogging effects = owner.effects();

@@ -59,7 +59,9 @@ public record JournaledMethod(
                 journaled.arguments());
     }
 
-    /** Returns whether readers of the object must allow for a call that is not durable yet. */
+    /**
+     * Returns whether readers of the object must take into account that a call of this method may not be durable yet.
+     */
     public boolean isAwaitedByReaders() {
         return durability != Durability.ASYNC && !added;
     }

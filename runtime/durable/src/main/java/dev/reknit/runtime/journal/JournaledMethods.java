@@ -132,7 +132,10 @@ public final class JournaledMethods {
         }
     }
 
-    /** If a method also has policies, the weaver has moved its journaled part into a separate method. */
+    /**
+     * Returns the journaled part of a method. If the method also has policies, the weaver has moved that part into a
+     * separate method.
+     */
     private static Method withoutPolicies(Method method) {
         Class<?> owner = method.getDeclaringClass();
         Class<?>[] parameters = method.getParameterTypes();

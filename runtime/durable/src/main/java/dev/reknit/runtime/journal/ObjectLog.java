@@ -243,8 +243,8 @@ public final class ObjectLog {
     }
 
     /**
-     * Returns the position from which the index may lack records of the object; 0 if the index contains all its durable
-     * records.
+     * Returns the position from which the index may lack records of the object; 0 if the index contains all of the
+     * object's durable records.
      */
     public long unsettledFrom() {
         return appending.getAcquire();

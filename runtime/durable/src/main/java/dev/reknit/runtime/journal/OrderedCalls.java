@@ -105,8 +105,8 @@ public final class OrderedCalls {
     }
 
     /**
-     * Returns whether any object may be replicated. Most applications have no replicated object, so their calls can
-     * skip a check.
+     * Returns whether this process has ever had a replicated object. Most applications have none, so their calls can
+     * skip looking up whether the target object is replicated.
      */
     static boolean isUsed() {
         return used;

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  * @hidden Internal; not part of the API.
  */
 public final class RecordType {
-    /** The identity of an object, and the numbers of its methods and classes from here on. */
+    /** Declares the identity of an object, and the numbers by which later records refer to its methods and classes. */
     public static final int DECLARATION = 1;
 
     /** A call that has begun, in older stores. Only the following records show whether it returned. */

@@ -11,7 +11,10 @@ final class AdaptiveLimit {
     private final Permits permits;
     private final Clock clock;
 
-    /** A thread that cannot acquire this lock at once skips its sample, since a mean does not need every sample. */
+    /**
+     * Guards the gradient limit. A thread that cannot acquire this lock at once skips its sample, since a mean does not
+     * need every sample.
+     */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final GradientLimit gradient;

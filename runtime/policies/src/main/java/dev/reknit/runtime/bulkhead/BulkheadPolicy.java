@@ -122,7 +122,10 @@ final class BulkheadPolicy implements Policy {
         return meters;
     }
 
-    /** Blocks for a permit, up to {@code maxWait}. Returns its cell, or throws the rejection. */
+    /**
+     * Blocks until a permit is available, for at most {@code maxWait}. Returns the cell that the permit was taken from,
+     * or throws the rejection.
+     */
     int park(Permits permits) {
         if (maxWaitNanos == 0) {
             throw rejection("that is the limit; raise value, or let calls wait by "

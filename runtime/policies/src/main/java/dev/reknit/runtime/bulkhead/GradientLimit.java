@@ -52,8 +52,8 @@ final class GradientLimit {
     static final double TOLERANCE = 1.1;
 
     /**
-     * The number of standard errors that are attributed to noise: {@code CERTAIN} before calls are first rejected, and
-     * {@code LIKELY} otherwise.
+     * The number of standard errors that are attributed to noise when deciding to start rejecting calls. Other
+     * decisions use {@code LIKELY}.
      */
     private static final int CERTAIN = 4;
 
@@ -80,10 +80,12 @@ final class GradientLimit {
 
     private long probedNanos;
 
-    /** The load that led to the probe: its mean latency, and its concurrency. */
+    /** The mean latency under the load that led to the probe. */
     private double loadedNanos;
 
+    /** The concurrency under the load that led to the probe. */
     private double loadedRunning;
+
     private int relaxedWindows;
     private int slowWindows;
     private int fastWindows;
@@ -94,10 +96,12 @@ final class GradientLimit {
     private int mostRunning;
     private int runningAtStart;
 
-    /** In this window: the time that all attempts have spent running, and the latencies of those that have ended. */
+    /** The total time that all attempts have spent running in this window. */
     private double busyNanos;
 
+    /** The sum of the latencies of the attempts that have ended in this window. */
     private double endedNanos;
+
     private long lastEndNanos;
 
     /**

@@ -66,7 +66,10 @@ public final class Permits implements BulkheadState {
         }
     }
 
-    /** Takes a permit from this thread's cell. {@link StripedPermits#NONE} means that {@link #take} must decide. */
+    /**
+     * Tries to take a permit from this thread's own cell, and returns that cell. If the result is
+     * {@link StripedPermits#NONE}, the caller must call {@link #take}, which searches all cells.
+     */
     int takeQuickly() {
         return unsettled == 0 ? slots.takeOwn() : StripedPermits.NONE;
     }
@@ -81,7 +84,7 @@ public final class Permits implements BulkheadState {
         return unsettled == 0 ? slots.take() : StripedPermits.NONE;
     }
 
-    /** Returns a permit, which may be {@linkplain Waiter#granted granted} to a waiter. */
+    /** Releases a permit, which may then be {@linkplain Waiter#granted granted} to a waiter. */
     void give(int cell) {
         slots.give(cell);
         if (unsettled != 0) {
@@ -161,7 +164,7 @@ public final class Permits implements BulkheadState {
         return (measured == null ? AdaptiveLimit.UNTIMED : measured.begun()) | cell;
     }
 
-    /** Returns the permit of a ticket. */
+    /** Releases the permit of a ticket. */
     void release(long ticket, boolean failed) {
         AdaptiveLimit measured = adaptive;
         if (measured != null) {

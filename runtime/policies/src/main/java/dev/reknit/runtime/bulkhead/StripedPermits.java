@@ -21,7 +21,7 @@ final class StripedPermits {
     /** Returned instead of a cell if no permit was available. */
     static final int NONE = -1;
 
-    /** The index of a cell must fit in six bits of a ticket. */
+    /** The maximum number of cells. The index of a cell must fit in six bits of a ticket. */
     static final int MAX_CELLS = 64;
 
     /**

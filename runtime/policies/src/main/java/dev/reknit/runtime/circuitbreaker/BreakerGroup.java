@@ -57,7 +57,10 @@ final class BreakerGroup implements BreakerSelector, Viewed {
     /** The open breakers, which have no weight until their delay ends, oldest first. */
     private final Queue<Opened> opened = new ConcurrentLinkedQueue<>();
 
-    /** While this breaker is forced, it handles the calls of all keys or objects, including new ones. */
+    /**
+     * The breaker for the whole group. While it is in a forced state, it handles the calls of all keys or objects,
+     * including new ones.
+     */
     private final Breaker whole;
 
     private volatile BreakerSettings settings;

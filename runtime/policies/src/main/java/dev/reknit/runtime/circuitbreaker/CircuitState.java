@@ -19,7 +19,10 @@ abstract sealed class CircuitState {
     /** Used instead of a ticket if the call is rejected. */
     static final long REJECTED = -2;
 
-    /** The ticket of every call, or {@link #ASK} or {@link #REJECTED}. */
+    /**
+     * The ticket that every call gets in this state; {@link #ASK} if each call needs its own decision, or
+     * {@link #REJECTED} if all calls are rejected.
+     */
     final long pass;
 
     /**
@@ -193,7 +196,7 @@ abstract sealed class CircuitState {
         }
     }
 
-    /** Lets a few calls pass on trial. */
+    /** Admits a limited number of trial calls, whose outcomes decide whether the breaker closes. */
     static final class HalfOpen extends CircuitState {
         private final int failedTrials;
         private final int successes;

@@ -85,7 +85,10 @@ final class RingWindow extends Window {
         }
     }
 
-    /** Exact unless other threads record concurrently. Scans the ring if {@code more} is not 0. */
+    /**
+     * Returns the counts as if {@code more} further marked outcomes had been recorded. Exact unless other threads
+     * record concurrently. Scans the ring if {@code more} is not 0.
+     */
     @Override
     long tally(int more, long now) {
         long word = word();

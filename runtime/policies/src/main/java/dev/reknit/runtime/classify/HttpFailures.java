@@ -114,7 +114,10 @@ public final class HttpFailures implements Classifier, ReadsHttp {
         return HttpMessages.ofPrevious(response) == Idempotency.NOT_IDEMPOTENT;
     }
 
-    /** Older versions of Feign keep the headers in the cause. */
+    /**
+     * Returns a header of a response or exception. Also looks in the exception's cause, where older versions of Feign
+     * keep the headers.
+     */
     private static String header(Object response, String name) {
         String value = HttpMessages.header(response, name);
         return value.isEmpty() && response instanceof Throwable failure && failure.getCause() != null

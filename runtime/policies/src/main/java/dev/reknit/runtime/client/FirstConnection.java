@@ -160,7 +160,7 @@ public final class FirstConnection {
 
     private boolean noneRedirects() throws ReflectiveOperationException {
         boolean found = false;
-        // The list grows, up to MAX_OBJECTS.
+        // The list of objects to visit grows during this loop, up to MAX_OBJECTS.
         for (int i = 0; i < next.size(); i++) {
             Boolean follows = Redirects.areFollowedBy(next.get(i));
             if (follows == null) {
@@ -197,7 +197,7 @@ public final class FirstConnection {
     }
 
     private void addParts(Object object) throws IllegalAccessException {
-        // The collections of libraries may load their elements lazily.
+        // Read only the JDK's collections, because those of libraries may load their elements lazily.
         boolean ofJdk = object.getClass().getClassLoader() == null;
         if (Proxy.isProxyClass(object.getClass())) {
             add(Proxy.getInvocationHandler(object));

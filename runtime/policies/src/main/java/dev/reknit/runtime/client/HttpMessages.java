@@ -83,7 +83,10 @@ public final class HttpMessages {
     private static final Getter TO_FUTURE = Getter.of("toFuture", "reactor.core.publisher.Mono");
     private static final Getter UNSENT_CALL = Getter.of("request", "retrofit2.Call", "okhttp3.Call");
 
-    /** Spring's blocking clients name the method only in their messages, before the quoted body. */
+    /**
+     * Extracts the HTTP method from an exception message. Spring's blocking clients name the method only there, before
+     * the quoted body.
+     */
     private static final Pattern METHOD_IN_MESSAGE = Pattern.compile("[^\"]* on ([A-Z]+) request for ");
 
     private static final Set<String> STATUS_GETTERS =

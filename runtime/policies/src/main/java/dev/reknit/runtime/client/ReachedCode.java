@@ -50,7 +50,7 @@ public record ReachedCode(
      */
     private static final int MAX_METHODS = 500;
 
-    /** Anonymous classes, and the lambdas of Kotlin that are compiled to classes. */
+    /** Matches the names of anonymous classes, and of the Kotlin lambdas that are compiled to classes. */
     private static final Pattern ANONYMOUS = Pattern.compile(".*\\$\\d+");
 
     private static final Pattern OTHER_THREAD = Pattern.compile("java\\.lang\\.Thread#(<init>|start\\w*|of\\w+)|"

@@ -1,4 +1,4 @@
 package dev.reknit.runtime.client;
 
-/** Marks a classifier under which a call is idempotent only if its HTTP method is known to be. */
+/** Marks a classifier that treats a call as idempotent only if the call's HTTP method is known to be idempotent. */
 public interface ReadsHttp {}

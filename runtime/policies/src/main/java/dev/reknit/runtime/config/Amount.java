@@ -62,7 +62,7 @@ record Amount(long value, ChronoUnit unit) {
         return values;
     }
 
-    /** Returns the durations of an annotation that have a unit attribute. */
+    /** Returns the names of an annotation's duration attributes that use the given unit attribute. */
     static List<String> attributesIn(Class<? extends Annotation> type, String unitName) {
         List<String> names = new ArrayList<>();
         for (Method each : type.getDeclaredMethods()) {

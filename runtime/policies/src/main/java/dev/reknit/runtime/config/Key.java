@@ -199,7 +199,7 @@ public record Key(String type, String method, String parameters, String policy, 
                         && isLikeClass(parts[0]);
     }
 
-    /** A class name has a package, or begins with a capital. */
+    /** Returns whether a name looks like a class name: it has a package, or begins with a capital letter. */
     private static boolean isLikeClass(String name) {
         return name.indexOf('.') > 0 || !name.isEmpty() && Character.isUpperCase(name.charAt(0));
     }

@@ -292,8 +292,8 @@ public final class Overrides {
     }
 
     /**
-     * In a list of exceptions, the JDK's timeout exception also matches the exception of {@code @Timeout}, as settings
-     * written for other libraries expect.
+     * Converts configured elements to the array of an attribute. A list that names the JDK's timeout exception also
+     * gets the exception of {@code @Timeout}, as settings written for other libraries expect.
      */
     private static Object array(Method attribute, List<?> configured) {
         List<Object> elements = new ArrayList<>(configured);

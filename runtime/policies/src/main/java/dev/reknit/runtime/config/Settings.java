@@ -10,12 +10,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sources, strongest first. Immutable.
+ * The sources of settings, in descending priority. Immutable.
  *
  * @param sources the sources; none is empty
  */
 record Settings(List<Source> sources) {
-    /** Leaves out the sources without settings. */
+    /** Creates an instance from the given sources, leaving out those without settings. */
     static Settings of(List<Source> sources) {
         // A plain loop, because this runs in the first call of a new JVM.
         List<Source> some = new ArrayList<>();
@@ -27,7 +27,7 @@ record Settings(List<Source> sources) {
         return new Settings(some);
     }
 
-    /** Returns these sources, followed by weaker ones. */
+    /** Returns these sources, followed by the given sources of lower priority. */
     Settings over(List<Source> weaker) {
         List<Source> all = new ArrayList<>(sources);
         all.addAll(weaker);

@@ -10,7 +10,7 @@ import java.nio.file.NoSuchFileException;
  */
 record UnreadFile(String name, String reason) {
     static UnreadFile of(String name, Exception cause) {
-        // The message of these two exceptions is only the path.
+        // Describe these two exceptions in words, because their message is only the path.
         if (cause instanceof AccessDeniedException) {
             return new UnreadFile(name, "permission denied");
         }

@@ -148,7 +148,7 @@ public final class Values {
                 return number;
             }
         } catch (NumberFormatException malformed) {
-            // Reported below.
+            // The exception below reports the malformed number.
         }
         throw new SettingException(setting, "allowed: a whole number from " + least + " to " + most);
     }

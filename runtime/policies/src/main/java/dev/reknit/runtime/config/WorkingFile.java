@@ -94,7 +94,8 @@ final class WorkingFile {
             unread = exists && !wasParsed ? UnreadFile.of(path.toString(), failure) : null;
             events.accept(new ConfigurationEvent.Unreadable(path.toString(), String.valueOf(failure.getMessage())));
         }
-        // A write during the reading makes a later poll read the file again.
+        // Keep the attributes from before the read, so that a write during the read makes a later poll read the file
+        // again.
         read = before;
         seen = before;
     }

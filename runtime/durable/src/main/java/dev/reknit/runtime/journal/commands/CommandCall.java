@@ -30,10 +30,12 @@ public final class CommandCall extends JournalGate.JournaledCall {
 
     private final @Nullable UndoLog log;
 
-    /** The owner and the journal are null for a call that writes no entry of its own. */
+    /** The owner of the journal; null for a call that writes no entry of its own. */
     private final @Nullable JournalOwner owner;
 
+    /** The journal; null for a call that writes no entry of its own. */
     private final @Nullable Journal journal;
+
     private final @Nullable CurrentCall current;
 
     /**
@@ -96,7 +98,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         this.waits = waits;
     }
 
-    /** Opens a call in its scope, whose entries begin at {@code from}. */
+    /** Opens a call in the given scope. The scope's entries in the undo log begin at index {@code from}. */
     public static CommandCall open(
             JournalOwner owner, JournaledMethod method, Scope scope, UndoLog log, int from, boolean waits) {
         Journal journal = owner.journal();
@@ -199,7 +201,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         return Objects.requireNonNull(ordered).answer();
     }
 
-    /** Adds the undo entry that voids the call, whichever scope rolls it back. */
+    /** Adds an undo entry that voids the call if its own scope or an enclosing scope is rolled back. */
     private void begin() {
         UndoLog log = Objects.requireNonNull(this.log);
         hashBefore = Objects.requireNonNull(journal).hash();

@@ -99,7 +99,10 @@ public final class Done {
         return replacedSame && first.collections() == collections && !wroteOther;
     }
 
-    /** Returns whether {@link #isAs} would have detected any difference. It cannot do so if the call copied objects. */
+    /**
+     * Returns whether {@link #isAs} would have detected any difference from the original call. The comparison is
+     * incomplete if the call copied objects.
+     */
     boolean isComparedWhole(Entry first) {
         return whole
                 && first.collections() != 0

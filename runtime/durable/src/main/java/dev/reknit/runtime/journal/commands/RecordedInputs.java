@@ -62,7 +62,9 @@ public final class RecordedInputs {
     private long uuids;
     private long blocks;
 
-    /** Replays the UUIDs of an entry without a secret, as releases before format 4 generated them. */
+    /**
+     * The generator that replays the UUIDs of an entry without a secret, as releases before format 4 generated them.
+     */
     private @Nullable RandomGenerator legacyUuids;
 
     /** Creates the inputs of a call that begins now. */

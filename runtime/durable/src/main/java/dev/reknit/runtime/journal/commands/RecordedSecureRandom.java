@@ -17,7 +17,7 @@ public final class RecordedSecureRandom extends SecureRandom {
 
     private boolean unused;
 
-    /** Wraps a generator; {@code fresh} if the call has just created it. */
+    /** Wraps a generator. {@code fresh} is true if the current call has just created the generator. */
     public RecordedSecureRandom(SecureRandom original, boolean fresh) {
         super(null, original.getProvider());
         this.original = original;

@@ -255,7 +255,8 @@ public final class Replay implements RecordReader {
     }
 
     /**
-     * An entry of the first format has no hash of its own effects; {@link #checkBefore} checks it with the next entry.
+     * Compares a replayed call with its entry, and reports a divergence. An entry of the first format has no hash of
+     * its own effects, so {@link #checkBefore} checks such a call against the next entry.
      */
     private void compare(long position, Entry entry, JournaledMethod method) {
         Done now = journal.lastDone();
