@@ -12,7 +12,7 @@ module dev.reknit.policies {
     requires org.slf4j;
     requires static org.jspecify;
 
-    // Woven code calls both of these packages. Applications and extensions also use the first.
+    // Woven code calls the next two packages. Applications and extensions also use dev.reknit.runtime.
     exports dev.reknit.runtime;
     exports dev.reknit.runtime.redundancy;
 

@@ -20,7 +20,10 @@ final class LogBudget {
     private final AtomicLong fullAt = new AtomicLong(UNUSED);
     private final AtomicLong suppressed = new AtomicLong();
 
-    /** Takes a token. Returns how many lines were suppressed since the last one, or -1 to suppress this one too. */
+    /**
+     * Takes a token for a log line. Returns the number of lines suppressed since the last written line, or -1 if this
+     * line must be suppressed too.
+     */
     long take(long nanoTime) {
         while (true) {
             long full = fullAt.get();

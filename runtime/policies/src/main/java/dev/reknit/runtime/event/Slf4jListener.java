@@ -36,7 +36,7 @@ public final class Slf4jListener implements Listener {
         }
     };
 
-    /** Creates a listener over the SLF4J that this class sees. */
+    /** Creates a listener that logs through the SLF4J visible to this class. */
     public Slf4jListener() {}
 
     /** Returns a new listener, or an empty result if SLF4J is not on the class path. */

@@ -23,7 +23,7 @@ final class Fallbacks {
 
     /** A fallback method or handler. */
     interface Answer {
-        /** Returns its name in the log. */
+        /** Returns the name of this fallback, as shown in the log. */
         String name();
 
         /** Runs the fallback. */

@@ -30,7 +30,8 @@ final class DetachedRace implements StageRace.Attempts {
     Object run() throws Throwable {
         long startNanos = run.environment().clock().nanoTime();
         DetachedAttempt first = new DetachedAttempt(carried, body);
-        // The timer is set first, because in virtual time the attempt can move the clock.
+        // The hedge timer is set before the first attempt starts, because in virtual time the attempt can advance the
+        // clock.
         StageRace race = new StageRace(policy, run, first, this).begun();
         try {
             start(first);

@@ -122,7 +122,7 @@ final class HedgePolicy implements Policy {
         }
     }
 
-    /** Counts a call for the budget. */
+    /** Counts a call toward the budget that limits second attempts. */
     void called() {
         budget.called();
     }

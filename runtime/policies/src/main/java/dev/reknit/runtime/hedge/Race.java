@@ -127,7 +127,10 @@ final class Race {
         return started;
     }
 
-    /** Waits for the rival. Its outcome replaces that of the caller's attempt if it is an answer. */
+    /**
+     * Waits for the rival. If the rival's outcome is classified as an answer, it replaces the outcome of the caller's
+     * attempt.
+     */
     private @Nullable Object ofRival(@Nullable Object value, @Nullable Throwable failure) throws Throwable {
         Object second = null;
         Throwable secondFailure = null;

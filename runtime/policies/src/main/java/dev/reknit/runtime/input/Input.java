@@ -6,9 +6,9 @@ interface Input {
     Object given();
 
     /**
-     * Restores the position that the first attempt found.
+     * Restores the position that the input had before the first attempt.
      *
-     * @return false if that is impossible, or cannot be verified
+     * @return false if the position cannot be restored, or cannot be verified
      */
     boolean rewind();
 }

@@ -148,7 +148,7 @@ public final class Inputs {
         }
     }
 
-    /** An in-memory byte stream. Rewinding allows for a mark that the attempt may have set itself. */
+    /** An in-memory byte stream. Rewinding takes into account that the attempt may have set its own mark. */
     private record ArrayInput(ByteArrayInputStream given, int left) implements Input {
         @Override
         public boolean rewind() {

@@ -3,8 +3,8 @@ package dev.reknit.runtime.input;
 import java.io.IOException;
 
 /**
- * Tracks whether attempts have read from a stream or reader, and resets it to its mark. That works until an attempt
- * sets its own mark.
+ * Tracks whether attempts have read from a stream or reader, and resets that source to its mark. Resetting works until
+ * an attempt sets its own mark.
  */
 final class Position {
     /** The read limit of the mark: how much a stream may have to buffer for another attempt. */
@@ -27,9 +27,10 @@ final class Position {
     }
 
     /**
-     * Notes a read, a skip or a close.
+     * Records a read, a skip or a close.
      *
-     * @param read the result of the read; negative at the end of the input, which another attempt will find too
+     * @param read the result of the read; a negative value means the end of the input, and does not count as consuming
+     *     input, because the next attempt reaches the same end
      */
     void moved(int read) {
         moved |= read >= 0;

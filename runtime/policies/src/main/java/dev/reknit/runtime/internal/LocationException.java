@@ -14,7 +14,7 @@ public final class LocationException extends IllegalArgumentException {
         this.reason = reason;
     }
 
-    /** Returns cause and remedy, for a caller that shows the value itself. */
+    /** Returns the cause and the remedy without the rejected value, for callers that display the value themselves. */
     public String reason() {
         return reason;
     }

@@ -33,8 +33,8 @@ public final class Locations {
     }
 
     /**
-     * Checks an API argument, which may have been made from a URL or an unresolved setting. Programs also compute
-     * names, so a path that merely looks mistyped is returned as it is.
+     * Validates a path that was passed to the API, because it may have been created from a URL or an unresolved
+     * setting. A path that merely looks mistyped is returned unchanged, because programs also generate file names.
      */
     public static Path path(Path argument) {
         boolean isSuspect =

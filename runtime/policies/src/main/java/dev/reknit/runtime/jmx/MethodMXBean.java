@@ -19,7 +19,10 @@ public interface MethodMXBean {
     @Description("Whether any policy is in effect")
     boolean isGuarded();
 
-    /** Calls that ended with a value; see {@link ReknitMXBean#isCountingSuccesses} for which are counted. */
+    /**
+     * Returns the number of calls that returned a value. {@link ReknitMXBean#isCountingSuccesses} determines which of
+     * these calls are counted.
+     */
     @Description("Calls that returned a value")
     long getReturned();
 

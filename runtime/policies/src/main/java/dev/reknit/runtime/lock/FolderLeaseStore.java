@@ -36,7 +36,8 @@ public final class FolderLeaseStore implements LeaseStore {
     private static final String FLOOR = "floor";
 
     /**
-     * The maximum number of idle unkeyed lock names that are kept, because names from annotations will be used again.
+     * The maximum number of idle unkeyed locks whose files are kept. They are kept because their names come from
+     * annotations, and will be used again.
      */
     private static final int KEPT_NAMES = 64;
 

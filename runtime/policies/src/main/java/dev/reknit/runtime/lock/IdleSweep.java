@@ -31,7 +31,7 @@ public final class IdleSweep implements AutoCloseable {
      */
     @FunctionalInterface
     public interface Task {
-        /** Runs once. */
+        /** Performs one sweep. */
         void run() throws IOException;
     }
 

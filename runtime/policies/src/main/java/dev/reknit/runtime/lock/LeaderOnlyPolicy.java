@@ -25,7 +25,7 @@ final class LeaderOnlyPolicy implements Policy {
     private final long minHoldNanos;
     private final TransactionWatch spring;
 
-    /** The lease of the latest attempt; null if that was skipped. */
+    /** The lease of the latest attempt; null if that attempt was skipped. */
     private volatile @Nullable Lease latest;
 
     LeaderOnlyPolicy(LeaderOnly leader, PlanContext context) {

@@ -44,10 +44,10 @@ final class Leadership implements AutoCloseable {
     }
 
     /**
-     * Returns the lease for one call, which has to {@linkplain Lease#release release} it; null if this process does not
-     * lead.
+     * Returns the lease for one call, or null if this process is not the leader. The call must
+     * {@linkplain Lease#release release} the lease.
      *
-     * @param minHoldNanos how long from now no other process may lead
+     * @param minHoldNanos the time from now during which no other process may become the leader
      */
     @Nullable
     Lease acquire(long minHoldNanos) {

@@ -56,10 +56,10 @@ public final class Lease {
     private volatile Runnable onFree = () -> {};
 
     /**
-     * The leases of a thread, the innermost first.
+     * An entry in a thread's stack of leases, which is linked from the innermost lease outward.
      *
-     * @param ended null if a call holds the lease; otherwise set, by any thread, when the transaction that holds it
-     *     ends
+     * @param ended null if a call holds the lease; otherwise a flag that any thread may set when the transaction that
+     *     holds the lease ends
      */
     private record Frame(
             Lease lease, @Nullable Frame outer, @Nullable AtomicBoolean ended) {}
@@ -122,7 +122,7 @@ public final class Lease {
     }
 
     /**
-     * Fences the commit of a transaction.
+     * Checks, before a transaction commits, that this thread still holds all its leases.
      *
      * @throws LockedException if this thread has lost a lease
      * @hidden Internal; not part of the API.

@@ -53,7 +53,10 @@ public final class LeaseRegistry implements AutoCloseable {
      */
     private boolean wasSupplied;
 
-    /** Registered only while the store is open, so that the application can be unloaded after closing it. */
+    /**
+     * The hook that runs at JVM exit. It is registered only while the lock store is open, so that the application can
+     * be unloaded after the store is closed.
+     */
     private @Nullable ExitHook exitHook;
 
     private LeaseRegistry(Environment environment) {

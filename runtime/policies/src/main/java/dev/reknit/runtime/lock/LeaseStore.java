@@ -66,9 +66,10 @@ public interface LeaseStore extends AutoCloseable {
     boolean renew(String name, long token);
 
     /**
-     * Renews a lease, and keeps others from taking it for at least {@code minHold}, even if this process ends.
+     * Renews a lease, and prevents other holders from acquiring it for at least {@code minHold}, even if this process
+     * ends.
      *
-     * @throws UnsupportedOperationException if the store cannot do that
+     * @throws UnsupportedOperationException if the store does not support a minimum hold time
      */
     default boolean renew(String name, long token, Duration minHold) {
         if (!minHold.isZero()) {

@@ -30,10 +30,10 @@ public interface LeaseStoreProvider {
     LeaseStore open(Map<String, String> settings, @Nullable ClassLoader loader);
 
     /**
-     * Opens a lock store on the server of an object store of the same type. Used if no lock store is configured;
-     * otherwise like {@link #open}.
+     * Opens a lock store on the server of an object store of the same type. This method is used if no lock store is
+     * configured. In all other respects it behaves like {@link #open}.
      *
-     * @param store the name of that store, which may not be open
+     * @param store the name of the object store, which is not necessarily open
      */
     default @Nullable LeaseStore openWithStore(
             String store, Map<String, String> settings, @Nullable ClassLoader loader) {

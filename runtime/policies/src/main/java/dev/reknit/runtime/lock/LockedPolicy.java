@@ -18,7 +18,7 @@ import dev.reknit.runtime.scope.Keys;
 import dev.reknit.runtime.time.Nanos;
 import org.jspecify.annotations.Nullable;
 
-/** Makes attempts wait for a named lock. Each needs a request to the lock store, so there is no fast path. */
+/** Makes attempts wait for a named lock. Each attempt needs a request to the lock store, so there is no fast path. */
 final class LockedPolicy implements Policy {
     private final Locked locked;
     private final CallScope scope;

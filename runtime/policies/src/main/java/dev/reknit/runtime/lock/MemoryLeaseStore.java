@@ -11,7 +11,7 @@ final class MemoryLeaseStore implements LeaseStore {
     private final Map<String, Long> tokens = new HashMap<>();
     private final Map<String, Boolean> held = new HashMap<>();
 
-    /** The ends of minimum hold times. */
+    /** The time at which the minimum hold time of each lease ends, by lease name. */
     private final Map<String, Long> holds = new HashMap<>();
 
     private final Clock clock;

@@ -23,8 +23,8 @@ final class NamedLock {
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * After holding the lock back to back for this long, a process pauses until every other process has had time to
-     * poll.
+     * After a process has held the lock for consecutive attempts for this long, it pauses until every other process has
+     * had time to poll.
      */
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 

@@ -56,9 +56,9 @@ final class Renewal {
     }
 
     /**
-     * Keeps others from acquiring the lease for some time from now, even if this process ends.
+     * Prevents other holders from acquiring the lease for the given time from now, even if this process ends.
      *
-     * @throws RuntimeException if the store has not recorded that
+     * @throws RuntimeException if the store has not recorded the hold time
      */
     void holdFor(long nanos) {
         if (nanos > remainingHold().toNanos()) {
@@ -114,7 +114,10 @@ final class Renewal {
         }
     }
 
-    /** Checks the expiry in a task of its own, because a renewal may block for any time. */
+    /**
+     * Checks whether the lease is about to expire. The check runs in its own task, because a renewal may block
+     * indefinitely.
+     */
     private synchronized void watch() {
         long left = lease.untilNanos()
                 - lengthNanos / GRACE_DIVISOR

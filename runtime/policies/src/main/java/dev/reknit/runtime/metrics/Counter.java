@@ -12,7 +12,10 @@ import java.util.concurrent.atomic.LongAdder;
 public final class Counter implements Instrument {
     private final LongAdder count = new LongAdder();
 
-    /** Counts that are shared with other counters. None is ever removed, so the sum never decreases. */
+    /**
+     * The success counts that this counter shares with other counters. They are never removed, so the counter's value
+     * never decreases.
+     */
     private final List<SuccessCount> shared = new CopyOnWriteArrayList<>();
 
     Counter() {}

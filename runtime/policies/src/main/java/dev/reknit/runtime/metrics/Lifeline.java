@@ -58,7 +58,7 @@ public final class Lifeline {
     }
 
     /**
-     * A snapshot of the counters. It describes the period from {@code changedAt}, the last change, to {@code until}.
+     * A snapshot of the counters. It is valid from {@code changedAt}, the time of the last change, to {@code until}.
      */
     private record Mark(long until, long failures, long repairs, long repairedNanos, boolean down, long changedAt) {
         Tally at(long time, long since) {

@@ -23,7 +23,7 @@ public final class LockMeters {
         waitingDuration.record(waitedNanos);
     }
 
-    /** Counts an attempt that did not acquire it in time. */
+    /** Counts an attempt that did not acquire the lock in time. */
     public void rejected() {
         rejected.increment();
     }

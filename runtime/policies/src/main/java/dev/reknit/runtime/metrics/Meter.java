@@ -45,7 +45,7 @@ public final class Meter {
         }
     }
 
-    /** The name, the kind, the unit and the meaning. */
+    /** Returns the type of this meter: its name, kind, unit and description. */
     public MeterType type() {
         return id.type;
     }

@@ -113,7 +113,10 @@ final class FixedLimit implements Limit {
         /** The length of this window; 0 for the initial placeholder window, which counts as already ended. */
         final long nanos;
 
-        /** The permits taken before this object was created: in total, and since {@link #begin}. */
+        /**
+         * The number of permits taken in total before this object was created. The next field counts only those taken
+         * since {@link #begin}.
+         */
         final long acceptedBefore;
 
         private final int takenBefore;
@@ -169,8 +172,8 @@ final class FixedLimit implements Limit {
         /** Seals this window, and returns a copy with other settings. */
         Window resized(RateLimitSettings settings) {
             if (nanos == 0) {
-                // A new object, so that a thread that is creating the first window from the old settings fails and
-                // retries.
+                // Return a new object, so that a thread that is creating the first window from the old settings fails
+                // its compare-and-set and retries.
                 return new Window(begin, 0, 0, 0, 0, 0);
             }
             int taken = given - Math.max(0, (int) LEFT.getAndSet(this, SEALED));

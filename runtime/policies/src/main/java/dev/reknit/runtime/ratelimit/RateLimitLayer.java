@@ -52,7 +52,8 @@ final class RateLimitLayer implements Layer {
     private @Nullable CompletionStage<?> staged(long waitLimit) {
         CompletableFuture<Boolean> signal = abandoned;
         if (policy.isShared()) {
-            // The body must not run on one of the store's few threads.
+            // Continue on the scheduler, because the method body must not run on one of the rate limit store's few
+            // threads.
             Executor own = task -> run.environment().scheduler().schedule(0, task);
             return policy.reserve(run, waitLimit)
                     .thenComposeAsync(answer -> admission(permit(answer, waitLimit), signal), own);

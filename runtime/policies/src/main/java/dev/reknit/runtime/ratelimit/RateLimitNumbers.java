@@ -101,7 +101,7 @@ public record RateLimitNumbers(
         return found;
     }
 
-    /** Whether the spacing alone keeps calls below the limit. */
+    /** Returns whether the minimum spacing alone keeps the call rate within the limit. */
     public boolean spacingSuffices() {
         long spacing = Nanos.of(minSpacing, minSpacingUnit);
         long length = Nanos.of(window, windowUnit);

@@ -27,7 +27,7 @@ public final class RateLimiter implements RateLimitState {
     /** Null until a call has to wait. */
     private volatile @Nullable PermitQueue queue;
 
-    /** Set while {@link #retire} decides, and permanently if it succeeds. */
+    /** Set while {@link #retire} checks whether this limiter is idle, and stays set if the limiter is retired. */
     private volatile boolean retiring;
 
     /**

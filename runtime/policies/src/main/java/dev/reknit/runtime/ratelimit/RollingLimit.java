@@ -152,7 +152,7 @@ final class RollingLimit implements Limit {
          */
         private final long[] words;
 
-        /** The word that the seal replaced. */
+        /** The ring entry that was overwritten by the {@code SEALED} marker. */
         private long oldest;
 
         volatile long head;

@@ -47,7 +47,7 @@ final class SmoothLimit implements Limit {
         }
     }
 
-    /** Keeps the available permits, up to the new capacity. */
+    /** Applies new settings, and keeps the available permits up to the new capacity. */
     @Override
     public void adopt(RateLimitSettings settings, Clock clock) {
         Bucket old = current;

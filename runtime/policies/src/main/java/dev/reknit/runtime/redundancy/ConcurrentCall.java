@@ -52,7 +52,10 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     private final AtomicReference<@Nullable Runnable> ending = new AtomicReference<>();
     private final Queue<Thread> beginners = new ConcurrentLinkedQueue<>();
 
-    /** The running attempts, and whether the call has its outcome. Used in decisions only. */
+    /**
+     * The running attempts. This field and {@code over}, which is set once the call has its outcome, are accessed only
+     * within decisions.
+     */
     private final List<Attempt> running = new ArrayList<>();
 
     private boolean over;

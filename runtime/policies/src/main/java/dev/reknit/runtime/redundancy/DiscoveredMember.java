@@ -45,7 +45,7 @@ final class DiscoveredMember {
     }
 
     /**
-     * Notes that a pool counts its calls.
+     * Records that a pool uses this member and counts the calls to it.
      *
      * @param lendsResources whether results such as connections outlive those calls
      */
@@ -61,14 +61,17 @@ final class DiscoveredMember {
         return !owned || references.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }
 
-    /** Releases the reference of a call. Closing may block, so the caller's thread does not do it. */
+    /**
+     * Releases the reference held by a call. If it was the last reference, the instance is closed on the scheduler,
+     * because closing may block.
+     */
     void release() {
         if (owned && references.decrementAndGet() == 0) {
             environment.scheduler().schedule(0, this::close);
         }
     }
 
-    /** Releases the reference of the list. */
+    /** Releases the reference held by the member list. */
     void retire(boolean withGrace) {
         if (owned && withGrace && (lends || !pooled)) {
             environment.scheduler().schedule(GRACE_NANOS, () -> retire(false));

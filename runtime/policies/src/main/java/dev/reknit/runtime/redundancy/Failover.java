@@ -42,7 +42,7 @@ final class Failover {
     /** Exceptions that count against their members only if another member succeeds. */
     private Map<Choice, FailedAttempt> possibleAnswers = Map.of();
 
-    /** The outcome for the caller if no member is left. */
+    /** The outcome that the caller receives if no member is left to try. */
     private @Nullable FailedAttempt last;
 
     /**
@@ -71,7 +71,7 @@ final class Failover {
         this.arguments = consumables == null ? arguments : consumables.given();
     }
 
-    /** Takes over from a direct call, and returns its member. */
+    /** Continues a call that began as a direct call, and returns the member that was called. */
     Choice resume(Slot slot, int ownTurn) {
         // Refresh the roster, because a direct call checks only its own member against the source.
         roster = Objects.requireNonNullElse(group.present(), slot.roster());
@@ -216,7 +216,10 @@ final class Failover {
         return excluded;
     }
 
-    /** Returns the untried members that are fit, or all untried ones if none is. */
+    /**
+     * Returns the untried members that are healthy enough to be called, or all untried members if there are no such
+     * members.
+     */
     List<Choice> nextAll() {
         Roster all = roster();
         int[] fit = health().ejections().chooseAll(all.instances(), excluded(), all.down(), now());

@@ -4,13 +4,13 @@ import java.util.Locale;
 
 /** How an instance failed a call. */
 enum Fault {
-    /** It threw. */
+    /** The instance threw an exception. */
     THREW,
-    /** Its result was not accepted. */
+    /** The instance returned a result that was not accepted. */
     WRONG,
-    /** It exceeded its time limit, and was abandoned. */
+    /** The instance exceeded its time limit, and its call was abandoned. */
     HUNG,
-    /** The majority answered something else. */
+    /** The instance's answer differed from that of the majority. */
     DISSENTED;
 
     /** Returns the value of the metrics tag. */

@@ -27,14 +27,14 @@ final class Group implements InvocationHandler {
     private volatile @Nullable GroupHealth health;
     private volatile @Nullable Roster roster;
 
-    /** Null unless the roster comes from discovery. */
+    /** The discovery source of the members; null unless the roster comes from discovery. */
     private volatile @Nullable Members<?> discovery;
 
     private @Nullable Lockstep lockstep;
 
     /**
-     * The cached rotation. The field need not be volatile, because a rotation is immutable and each call checks that it
-     * is still valid.
+     * The cached rotation. The field need not be volatile, because a rotation is immutable and every call checks that
+     * the cached rotation is still valid before using it.
      */
     private @Nullable Rotation rotation;
 
@@ -161,7 +161,7 @@ final class Group implements InvocationHandler {
         GroupHealth known = health;
         if (known == null) {
             known = createHealth(plan);
-            // Runs outside the lock, because an observer may query this group.
+            // Report outside the lock, because an observer may query this group.
             known.numbers().reportOnce(plan.site().owner(), Environment.current());
             prober.restart(plan);
         } else if (known.adopt(plan)) {

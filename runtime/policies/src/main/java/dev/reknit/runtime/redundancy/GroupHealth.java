@@ -37,7 +37,10 @@ final class GroupHealth {
         return settings == null ? null : new SuccessRates(settings, now());
     }
 
-    /** Switches to the settings of a newer plan; returns whether it did. The records of the members stay. */
+    /**
+     * Switches to the settings of a newer plan, and returns whether the plan was adopted. The members keep their
+     * records.
+     */
     boolean adopt(FieldPlan newer) {
         if (newer == plan || !newer.isCurrent()) {
             return false;

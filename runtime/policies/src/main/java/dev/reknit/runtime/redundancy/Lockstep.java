@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * dissented, failed, missed a call or just joined receives the state of the last majority before it votes.
  *
  * <p>A call without a majority cannot be rolled back, so after such a call no instance's state is trusted until there
- * is a majority again. If most instances did not execute that call, they will form the next majority. Otherwise, the
- * instances that did not execute the call first catch up by executing it. Thread-safe.
+ * is a majority again. If most instances did not execute that call, those instances will form the next majority.
+ * Otherwise, the instances that did not execute the call first catch up by executing it. Thread-safe.
  */
 final class Lockstep {
     private static final int MAX_MISSED = 100;

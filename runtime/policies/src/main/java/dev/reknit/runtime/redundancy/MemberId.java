@@ -18,7 +18,10 @@ record MemberId(String name, int seed, boolean anonymous) {
     /** The seed of a member that has no text at all. */
     private static final int NO_SEED = 0;
 
-    /** Derives an id from a name, or from a member itself. A {@code toString()} that lists fields is not published. */
+    /**
+     * Derives an id from a name, or from the member itself. If {@code toString()} lists fields, its text is not used as
+     * the public name.
+     */
     static MemberId of(Object described) {
         String type = described.getClass().getName();
         String text = ownText(described);

@@ -30,7 +30,7 @@ final class MemberRecord {
     /** Limits the calls that were abandoned and still hold a thread. */
     final AttemptThreads.Share threads = new AttemptThreads.Share();
 
-    /** The calls of the current interval. */
+    /** The number of successful calls in the current interval; the next field counts the failed calls. */
     final AtomicInteger successes = new AtomicInteger();
 
     final AtomicInteger failures = new AtomicInteger();
@@ -137,7 +137,7 @@ final class MemberRecord {
         }
     }
 
-    /** Returns its probe state. */
+    /** Returns the probe state of the instance, creating it on first use. */
     synchronized Pulse pulse(ProbePlan plan) {
         Pulse known = pulse;
         if (known == null) {

@@ -64,7 +64,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
     /** The read in progress; null for none. */
     private final AtomicReference<@Nullable CompletableFuture<Listing>> reading = new AtomicReference<>();
 
-    /** Null before the first read. Written under the lock, as is {@link #closed}. */
+    /** The latest list; null before the first read. Written under the lock, as is {@link #closed}. */
     private volatile @Nullable Listing known;
 
     private volatile boolean closed;
@@ -76,7 +76,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
     /** When the last read ended. */
     private volatile long readAt;
 
-    /** One state of the list. Several names may share an instance. */
+    /** A snapshot of the member list. Several names may share an instance. */
     record Listing(
             Map<Object, DiscoveredMember> byName,
             IdentityHashMap<Object, DiscoveredMember> byInstance,
@@ -253,7 +253,8 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
         if (!reading.compareAndSet(null, own)) {
             return startRead(environment, inBackground);
         }
-        // In virtual time the caller reads, since a scheduled task would wait until the test moves the clock.
+        // In virtual time, the list is read on the caller's thread, because a scheduled task would not run until the
+        // test advances the clock.
         if (inBackground && environment.scheduler() == SystemTime.INSTANCE) {
             environment.scheduler().schedule(0, () -> refreshWithTimeout(environment, own));
         } else {

@@ -49,8 +49,8 @@ final class OutlierDetector {
     private final Map<Object, Entry> entries = new IdentityHashMap<>();
 
     /**
-     * The group that is known to contain the instances of all entries; null if this must be checked again. Guarded by
-     * this.
+     * The last group that was verified to contain every instance that has an entry; null if the check must be repeated.
+     * Guarded by this.
      */
     private Object @Nullable [] latest;
 
@@ -60,7 +60,10 @@ final class OutlierDetector {
     /** Whether any instance is ejected, on trial, or awaiting its trial. Guarded by this. */
     private boolean anyEjected;
 
-    /** Whether too few instances are in use, and whether that is yet to be reported. Guarded by this. */
+    /**
+     * Whether panic mode is active, because too few instances are in use. The next field is set while the start of
+     * panic mode has not been reported yet. Both are guarded by this.
+     */
     private boolean panics;
 
     private boolean panicBegan;
@@ -90,8 +93,8 @@ final class OutlierDetector {
         boolean onTrial;
 
         /**
-         * Whether the instance was demoted instead of ejected because the ejected share is at its limit, and the time
-         * until which other instances are preferred.
+         * Whether the instance was demoted instead of ejected, because the share of ejected instances is at its limit.
+         * Other instances are then preferred until {@code demotedUntil}.
          */
         boolean demoted;
 
@@ -112,7 +115,10 @@ final class OutlierDetector {
         this.settings = settings;
     }
 
-    /** Returns whether no instance has a recorded failure, so that nothing needs choosing or recording. */
+    /**
+     * Returns whether no instance has a recorded failure, in which case all instances are fit and successes need not be
+     * recorded.
+     */
     boolean clean() {
         return clean;
     }

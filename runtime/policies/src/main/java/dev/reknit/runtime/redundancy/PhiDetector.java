@@ -1,10 +1,11 @@
 package dev.reknit.runtime.redundancy;
 
 /**
- * Suspects an instance by how unusual its silence is: phi is the negative decimal logarithm of the probability that a heartbeat comes
- * even later than now, if the times between heartbeats are distributed normally [1]. It is computed in logarithms, by
- * the logistic approximation of the normal distribution, so that it does not become infinite. Mean and deviation are
- * smoothed exponentially. Used by one thread at a time.
+ * Computes how unusual the silence of an instance is, as a suspicion level phi. Phi is the negative decimal logarithm
+ * of the probability that a heartbeat arrives even later than now, assuming that the times between heartbeats are
+ * normally distributed [1]. It is computed in logarithms, with the logistic approximation of the normal distribution,
+ * so that it does not become infinite. The mean and the deviation are smoothed exponentially. Used by one thread at a
+ * time.
  *
  * <ol>
  *   <li>Hayashibara, Défago, Yared, Katayama, <cite>The φ accrual failure detector</cite>, SRDS 2004.

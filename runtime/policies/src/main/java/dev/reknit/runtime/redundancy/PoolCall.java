@@ -15,8 +15,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a pool on the path of guarded methods. An attempt invokes one member, or is a {@link ConcurrentCall} of
- * several. As a layer, it requests another attempt whenever its {@link Failover} has a next member.
+ * One call of a pool, executed in the same way as a call of a guarded method. An attempt either invokes one member, or
+ * is a {@link ConcurrentCall} of several members. As a layer, this object requests another attempt whenever its
+ * {@link Failover} has another member to try.
  */
 final class PoolCall implements PooledMethod.Call, Layer {
     private final Failover failover;

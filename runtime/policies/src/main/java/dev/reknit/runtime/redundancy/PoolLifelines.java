@@ -37,7 +37,10 @@ final class PoolLifelines {
             this.lifeline = lifeline;
         }
 
-        /** Publishes its meters. Must not be called under a lock, since exporters are notified. */
+        /**
+         * Publishes the meters to which this lifeline contributes. Must not be called under a lock, because exporters
+         * are notified.
+         */
         void show() {
             if (!shown) {
                 shown = true;

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Warns, once per field, of settings that cannot take effect on its instances. Thread-safe. */
 final class PoolWarnings {
-    /** This many consecutive complete replacements suggest a source that creates new instances on each read. */
+    /**
+     * The number of consecutive times that all instances must be replaced before the source is suspected of creating
+     * new instances on each read.
+     */
     private static final int RENEWALS = 10;
 
     private final FieldPlan plan;

@@ -38,7 +38,10 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
     private final boolean votes;
     private final boolean ofReplicas;
 
-    /** The last known names of the instances and size of the largest group. They are kept after all groups are gone. */
+    /**
+     * The last known names of the instances. These names, and the size of the largest group in the next field, are kept
+     * after all groups are gone.
+     */
     private volatile List<String> instances = List.of();
 
     private volatile int size;

@@ -18,7 +18,7 @@ final class ProbeQueue {
 
     static final ProbeQueue PROBES = new ProbeQueue(SystemTime.INSTANCE, 32);
 
-    /** For the tasks that read the members of a pool and start their probes. */
+    /** The queue for the tasks that read the members of a pool and start their probes. */
     static final ProbeQueue ROUNDS = new ProbeQueue(SystemTime.INSTANCE, 2);
 
     private final Scheduler scheduler;

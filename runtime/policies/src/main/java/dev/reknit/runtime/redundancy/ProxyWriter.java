@@ -17,9 +17,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the class file of a {@link Front} and loads it beside the class with the field, as a hidden class. The code
- * has the form that {@link Front} shows. The runtime has no library for class files, and this needs no more than a
- * dozen instructions.
+ * Writes the class file of a {@link Front} subclass, and loads it as a hidden class next to the class that declares the
+ * field. {@link Front} shows the form of the generated code. The bytecode is written by hand, because the runtime has
+ * no class file library and only about a dozen instructions are needed.
  */
 final class ProxyWriter {
     private static final String FRONT = Front.class.getName().replace('.', '/');

@@ -173,7 +173,7 @@ public final class RedundantField {
         return known;
     }
 
-    /** The class and the field, and where its instances are from. */
+    /** Returns the class and name of the field, its strategy, and the source of its instances. */
     @Override
     public String toString() {
         Redundant annotation = field().getAnnotation(Redundant.class);

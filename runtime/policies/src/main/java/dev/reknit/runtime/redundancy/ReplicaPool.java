@@ -152,7 +152,7 @@ public final class ReplicaPool {
             return replicas;
         }
 
-        /** Takes the votes of the {@link #majority} as successes, and the others as failures. */
+        /** Records the votes of the {@link #majority} as successes, and the other votes as failures. */
         public void judge(BitSet majority) {
             Vote best = Objects.requireNonNull(ballot.majority());
             for (Vote each : ballot.votes()) {

@@ -20,7 +20,10 @@ final class Roster {
     /** Completes when calls need not wait for first probes any longer. */
     final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
 
-    /** An immutable list that is known to hold these instances, or null. A benign race: any thread may set it. */
+    /**
+     * An immutable list that is known to hold these instances, or null. Any thread may set this field without
+     * synchronization; the race is benign.
+     */
     private @Nullable Object fixed;
 
     private Roster(Object[] instances, MemberRecord[] records) {
@@ -135,7 +138,7 @@ final class Roster {
         return true;
     }
 
-    /** The instances; not to be changed. */
+    /** Returns the instances. The caller must not modify the array. */
     Object[] instances() {
         return instances;
     }

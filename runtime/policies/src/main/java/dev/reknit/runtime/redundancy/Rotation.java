@@ -25,11 +25,11 @@ final class Rotation {
     private final boolean simple;
 
     /**
-     * A member as a direct call sees it.
+     * A member, with the data that a direct call needs.
      *
-     * @param index its position in the roster
+     * @param index the member's position in the roster
      * @param counted whether the call must acquire and release the member
-     * @param trial whether the call must first claim its trial
+     * @param trial whether the call must first claim the member's trial
      */
     record Slot(
             Object instance,
@@ -44,7 +44,7 @@ final class Rotation {
     /**
      * Computes the rotation.
      *
-     * @param fixed whether the source can never give other members
+     * @param fixed whether the source always supplies the same members
      */
     Rotation(FieldPlan plan, Roster roster, GroupHealth health, Routing routing, boolean fixed) {
         this.plan = plan;

@@ -25,7 +25,7 @@ final class Source {
      */
     private final @Nullable Field field;
 
-    /** Whether it is a final field that holds the collection itself. */
+    /** Whether the source is a final field that holds the collection itself. */
     private final boolean isFinal;
 
     @FunctionalInterface

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
  */
 public record Estimate(Lifetimes seen, double confidence) {
     /**
-     * The minimum number of failures for a significant estimate. With fewer, the upper bound of a time is at least ten
-     * times its lower bound.
+     * The minimum number of failures for a significant estimate. With fewer failures, the upper confidence bound of an
+     * estimated time is at least ten times its lower bound.
      */
     private static final int MIN_FAILURES = 3;
 
@@ -117,7 +117,7 @@ public record Estimate(Lifetimes seen, double confidence) {
         return 1 / (1 + down / up);
     }
 
-    /** The probability to work for some hours without a failure. */
+    /** Returns the probability that the subject works for the given number of hours without a failure. */
     public Range reliability(double hours) {
         Range rate = failuresPerHour(confidence);
         return new Range(Math.exp(-rate.high * hours), Math.exp(-rate.value * hours), Math.exp(-rate.low * hours));

@@ -59,7 +59,7 @@ public final class AttemptMark {
         return used;
     }
 
-    /** Makes calls that begin from now on keep a mark. */
+    /** Enables marks for all calls that begin from now on. */
     public static void use() {
         used = true;
     }

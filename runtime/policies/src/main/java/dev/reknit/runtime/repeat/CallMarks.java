@@ -3,8 +3,8 @@ package dev.reknit.runtime.repeat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link AttemptMark}s of a call that has left the fast path: those of its own attempts, and the one that it sets on
- * the enclosing calls. Thread-safe.
+ * The {@link AttemptMark}s of a call that has left the fast path. This class manages the marks of the call's own
+ * attempts, and the count that the call adds to the marks of the enclosing calls. Thread-safe.
  */
 public final class CallMarks {
     private final String name;
@@ -68,9 +68,9 @@ public final class CallMarks {
     }
 
     /**
-     * Marks the enclosing calls, unless this call has already done so.
+     * Records in the marks of the enclosing calls that this call has started, unless that is already recorded.
      *
-     * @return false if another attempt of one of them has started a non-idempotent call too
+     * @return false if another attempt of an enclosing call has also started a non-idempotent call
      */
     public synchronized boolean start() {
         boolean before = started;

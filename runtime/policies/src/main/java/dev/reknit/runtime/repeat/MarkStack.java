@@ -23,10 +23,13 @@ final class MarkStack {
 
     private @Nullable AttemptMark[] marks = new AttemptMark[4];
 
-    /** The name of the method whose first attempt has each mark; null for the bottom and for bound marks. */
+    /**
+     * For each mark, the name of the method whose first attempt it belongs to; null for the bottom mark and for bound
+     * marks.
+     */
     private @Nullable String[] methods = new String[4];
 
-    /** Whether each of those calls has already incremented the marks below it. */
+    /** For each mark, whether its call has already incremented the marks below it. */
     private boolean[] started = new boolean[4];
 
     private int top;

@@ -17,7 +17,7 @@ final class RetryDeadline {
     private Deadline deadline = Deadline.NONE;
 
     /**
-     * Continues the deadline that the admission has started, if any.
+     * Creates the deadline of a call. If the admission has already started a deadline, that deadline is continued.
      *
      * @param maxNanos the time within which retries may begin; 0 for no limit
      * @param begun the admission's ticket from the watch; 0 or less if there is none

@@ -42,8 +42,8 @@ record RetrySettings(
         Violation.refuseAny(RetryNumbers.jitterViolations(retry.jitterRatio()), "Retry", "");
         boolean grows = retry.backoff() != Backoff.FIXED;
         return new RetrySettings(
-                // Treat the maximum as unlimited, which it is in practice. Otherwise the number of attempts would
-                // overflow.
+                // Treat Integer.MAX_VALUE retries as unlimited, which they are in practice. Otherwise the number of
+                // attempts would overflow.
                 retry.maxRetries() == Integer.MAX_VALUE ? -1 : retry.maxRetries(),
                 Nanos.of(retry.delay(), retry.delayUnit()),
                 Nanos.of(retry.maxDuration(), retry.durationUnit()),

@@ -56,7 +56,10 @@ public final class AttemptThreads {
                 context.environment(), context.method().site(), context.state(Share.class, Share::new), executorType);
     }
 
-    /** Returns Reknit's own threads for the owner of a share. */
+    /**
+     * Returns an instance that runs attempts on Reknit's own threads, and counts abandoned attempts against the given
+     * share.
+     */
     public static AttemptThreads of(Environment environment, Site site, Share share) {
         return new AttemptThreads(environment, site, share, Executor.class);
     }

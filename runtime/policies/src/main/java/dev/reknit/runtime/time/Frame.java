@@ -39,13 +39,17 @@ class Frame extends AtomicLong {
 
     private transient WeakReference<@Nullable Thread> owner = NOBODY;
 
-    /** The idle state to return to after a call of the current owner; only the owner reads it. */
+    /**
+     * The idle state that is restored when a call of the current owner ends. Only the owner thread reads this field.
+     */
     private long idle;
 
     /** When the call began; only the owner reads it. */
     private long begun;
 
-    /** Whether it was this frame that set the thread's interrupt flag; written while firing. */
+    /**
+     * Whether this frame has set the thread's interrupt flag. Written while the frame is in the {@code FIRING} state.
+     */
     private boolean interrupted;
 
     static long deadline(long state) {
@@ -122,7 +126,8 @@ class Frame extends AtomicLong {
                 thread.interrupt();
             }
         } catch (Throwable ofTheThread) {
-            // A subclass of Thread may throw; the call has timed out regardless.
+            // A subclass of Thread may throw from interrupt(). The exception is ignored, because the call has timed out
+            // regardless.
         } finally {
             set(FIRED);
         }

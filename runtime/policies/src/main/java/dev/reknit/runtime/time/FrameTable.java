@@ -26,7 +26,8 @@ final class FrameTable {
     private volatile Frame[] frames = grown(new Frame[0], SMALLEST);
 
     /**
-     * Whether any call has taken a frame outside its probes. Not volatile: a thread only needs to see its own write.
+     * Whether any call has taken a frame outside its thread's probe sequence. Not volatile, because a thread only needs
+     * to see its own write.
      */
     private boolean strays;
 

@@ -59,7 +59,10 @@ public final class WorkerPool {
 
     private long created;
 
-    /** The number of tasks that have started, now and at the last call of {@link #relieve}. */
+    /**
+     * The number of tasks that have started so far. The next field holds the value that this count had at the last call
+     * of {@link #relieve}.
+     */
     private long begun;
 
     private long begunBefore;
@@ -151,7 +154,10 @@ public final class WorkerPool {
         return served ? 0 : refused ? AFTER_REFUSAL_NANOS : PATIENCE_NANOS;
     }
 
-    /** Starts a thread for each waiting task, up to a size. Returns whether all tasks have one. */
+    /**
+     * Starts a thread for each waiting task, up to the given pool size. Returns whether every waiting task now has a
+     * thread.
+     */
     private boolean provide(int upTo) {
         while (waiting.size() > free && threads < upTo) {
             if (!start()) {

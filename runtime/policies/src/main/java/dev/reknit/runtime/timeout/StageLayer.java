@@ -20,10 +20,13 @@ final class StageLayer implements Layer {
     private final Run run;
     private Deadline deadline = Deadline.NONE;
 
-    /** Whether the attempt has timed out; written before the stage fails, and read after. */
+    /** Whether the attempt has timed out. Written before the stage fails, and read only after the stage has failed. */
     private boolean late;
 
-    /** Moves the deadline from the watch into this layer, because the caller's thread leaves the call. */
+    /**
+     * Creates the layer, and takes over the deadline from the watch, because the caller's thread returns before the
+     * call completes.
+     */
     StageLayer(TimeoutPolicy policy, Run run, long ticket) {
         this.policy = policy;
         this.run = run;

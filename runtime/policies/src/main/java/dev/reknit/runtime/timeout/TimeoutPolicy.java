@@ -119,8 +119,8 @@ final class TimeoutPolicy implements Policy {
     }
 
     /**
-     * Returns whether an attempt that returns late counts as a success. Its changes are durable, so a caller that saw a
-     * failure would apply them again.
+     * Returns whether an attempt that returns after its deadline counts as a success. This is needed if the attempt's
+     * changes are durable, because a caller that saw a failure would apply them again.
      */
     boolean keepsLateResults() {
         return keepsLateResults;

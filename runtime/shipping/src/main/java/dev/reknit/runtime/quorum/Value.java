@@ -47,7 +47,8 @@ record Value(List<Stamp> changes, byte[] bytes) {
     }
 
     /**
-     * Whether this value is known to be {@code other}, or to derive from it. {@code other} must be its writer's latest.
+     * Returns whether this value is known to be {@code other}, or to derive from it. {@code other} must be the latest
+     * value that its writer has proposed.
      */
     boolean follows(Value other) {
         return changes.contains(other.stamp());

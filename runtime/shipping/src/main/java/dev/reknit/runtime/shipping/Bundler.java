@@ -41,7 +41,8 @@ final class Bundler {
     /**
      * Begins a shipment.
      *
-     * @param uploaded a concurrent map that outlives a failed shipment, so that the next one continues it
+     * @param uploaded the contents uploaded so far, in a concurrent map that outlives a failed shipment, so that the
+     *     next shipment need not upload them again
      */
     Bundler(ObjectName shipment, Map<Content, Extent> uploaded, Writer writer) {
         this.shipment = shipment;

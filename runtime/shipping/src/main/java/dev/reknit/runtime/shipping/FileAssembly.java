@@ -53,7 +53,10 @@ final class FileAssembly implements AutoCloseable {
         this.download = download;
     }
 
-    /** Finds the extents that a file lacks, given the state that it is known to have, if any. */
+    /**
+     * Finds the extents that a local file lacks. The file's previous shipped state is taken into account if it is
+     * known.
+     */
     void plan(String name, ShippedFile wanted, @Nullable ShippedFile before) throws IOException {
         Target target = new Target(name, wanted, before);
         Set<Extent> had = before == null ? Set.of() : Set.copyOf(before.extents());

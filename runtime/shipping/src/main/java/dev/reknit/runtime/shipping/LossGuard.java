@@ -86,8 +86,8 @@ final class LossGuard {
             if (e instanceof StoreCorruptException || e.getCause() != null) {
                 throw e;
             }
-            // The audit cannot read the store, because the application has bound it with its own keys. The grace period
-            // still protects the files at the site.
+            // The audit cannot read the store, because the application has bound the store with its own encryption
+            // keys. The grace period still protects the files at the site.
             return List.of();
         }
     }

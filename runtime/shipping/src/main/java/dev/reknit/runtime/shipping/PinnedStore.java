@@ -30,8 +30,8 @@ final class PinnedStore extends ForwardingStore {
     private long newestPinned;
 
     /**
-     * The position of the latest pruning request. {@link #needed} is the highest position ever requested, and
-     * {@link #prunable} is the highest such position that is part of a shipped state.
+     * The position of the latest pruning request. Of the related fields, {@link #needed} is the highest position ever
+     * requested, and {@link #prunable} is the highest requested position that is part of a shipped state.
      */
     private long wanted;
 

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Retries the failed requests of a site with exponential backoff. For one-off operations, which no periodic task would
- * repeat.
+ * Retries the failed requests of a site with exponential backoff. Used for one-off operations, because no periodic task
+ * repeats them after a failure.
  */
 final class RetryingSite implements Site {
     private static final int ATTEMPTS = 7;

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class Shipping implements ShippingListener {
     private static final Duration BACKUP_POLL = Duration.ofSeconds(5);
 
-    /** How long an operation that does not depend on the site waits for a site that is not responding. */
+    /** The maximum time to wait for an unresponsive site, in an operation that can complete without the site. */
     private static final long COURTESY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long LOOK_MILLIS = 50;
@@ -309,7 +309,10 @@ final class Shipping implements ShippingListener {
         return lease == null || lease.isHeld() || resigned;
     }
 
-    /** Releases the lease, so that the next run need not wait for it. Later calls wait for the site instead. */
+    /**
+     * Releases the lease, so that the next run need not wait for it to expire. Later calls wait for the site instead of
+     * relying on the lease.
+     */
     void resign() {
         Worker renewing = renewal;
         if (lease != null && renewing != null) {
@@ -319,7 +322,10 @@ final class Shipping implements ShippingListener {
         }
     }
 
-    /** Ships the durable records, and waits while the site responds. Returns whether that succeeded. */
+    /**
+     * Ships the durable records, and waits as long as the site keeps responding. Returns whether the shipment
+     * succeeded.
+     */
     boolean catchUp() {
         return !hangs && await(log.round(), COURTESY_NANOS);
     }

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @apiNote SPI, for authors of extensions.
  */
 public interface Site extends AutoCloseable {
-    /** Creates the folder, if there has to be one. */
+    /** Creates the folder of the site, if this kind of site needs a folder. */
     default void prepare() throws IOException {}
 
     /**
-     * Creates an object atomically and durably. A failed attempt may leave an object whose name begins with this one
-     * and ends with {@code .tmp}.
+     * Creates an object atomically and durably. A failed attempt may leave an object whose name begins with the given
+     * name and ends with {@code .tmp}.
      *
-     * @return false if there is one of that name, which stays as it is
+     * @return false if an object with that name already exists; the existing object is left unchanged
      */
     boolean create(String name, byte[] bytes) throws IOException;
 

@@ -9,8 +9,9 @@ import java.nio.file.NoSuchFileException;
 import java.util.concurrent.FutureTask;
 
 /**
- * Reads an object of a site by ranges. A header, one record and the first large chunks are fetched exactly. Further
- * reads go through cached blocks, and the following blocks are fetched in parallel once the access is sequential.
+ * Reads an object of a site by ranges. The first reads (a header, one record, and the first large chunks) fetch exactly
+ * the requested bytes. Further reads go through cached blocks. Once the access is sequential, the following blocks are
+ * fetched in parallel.
  */
 final class SiteFile extends ReadFile {
     private static final int BLOCK = 1 << 20;

@@ -52,7 +52,10 @@ public final class SiteRepositories {
         });
     }
 
-    /** Opens the newest state of the store that was shipped to a site, for reading; it has no files if none was. */
+    /**
+     * Opens, for reading, the newest state of the store that was shipped to a site. The folder is empty if no store was
+     * shipped.
+     */
     public static Folder readStore(String address, @Nullable ClassLoader loader) throws IOException {
         return open(retrying(address, loader), site -> {
             Download download = new Download(site, ObjectName.STORE);

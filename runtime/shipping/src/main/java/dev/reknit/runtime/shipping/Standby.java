@@ -26,10 +26,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The standby site: keeps a folder up to date with the shipped store, and takes over. Until then the folder is marked,
- * and no application opens it for writing. An interrupted operation resumes when it is repeated.
+ * Keeps a folder at the standby site up to date with the shipped store, and performs the takeover. Until the takeover,
+ * the folder is marked as a standby, and no application opens it for writing. An interrupted operation resumes when it
+ * is repeated.
  *
- * <p>Methods throw a {@link StoreException} if they fail. For one thread at a time.
+ * <p>Methods throw a {@link StoreException} if they fail. Must be used by one thread at a time.
  *
  * @hidden Internal; not part of the API.
  */
@@ -188,7 +189,8 @@ public final class Standby implements AutoCloseable {
             }
             Heartbeat silent = Heartbeat.read(site, last.token());
             return Optional.of(takeOver(folder, check, () -> {
-                // The holder may have returned during the download.
+                // Check the heartbeat again, because the holder of the last term may have become active again during
+                // the download.
                 Term term = after(last, folder);
                 if (!Objects.equals(silent, Heartbeat.read(site, last.token())) || !terms.begin(term)) {
                     throw alive;

@@ -54,8 +54,9 @@ record StandbyMark(long token, long claim, long position, boolean whole, long wr
     }
 
     /**
-     * Returns whether a site's state continues this one. The site may have fewer records only after a takeover that
-     * discarded the rest; and a site that was refilled has only later terms.
+     * Returns whether the state at a site is a continuation of the state in this standby's folder. The site may have
+     * fewer records only after a takeover that discarded the remaining records. A site that was refilled after losing
+     * its data has only later terms.
      */
     boolean isContinuedBy(Manifest next, Terms terms) throws IOException {
         if (token == 0) {

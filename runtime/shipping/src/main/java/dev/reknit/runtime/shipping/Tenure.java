@@ -127,7 +127,7 @@ final class Tenure {
         }
     }
 
-    /** Rejects a store that would take data away from the site. */
+    /** Rejects this store if shipping it would remove data that the site already has. */
     private void checkContinues(Term last) throws IOException {
         Download download = new Download(site, ObjectName.STORE);
         Heartbeat beat = Heartbeat.read(site, last.token());
@@ -206,7 +206,7 @@ final class Tenure {
         shippedMillis = millis;
     }
 
-    /** Sends a heartbeat if the term still holds, and returns whether it does. */
+    /** Sends a heartbeat if the given term is still valid, and returns whether it is valid. */
     boolean beat(Term term, boolean isLast) throws IOException {
         boolean holds = terms.isLast(term) || (confirm(term) && term.equals(check()));
         if (holds) {

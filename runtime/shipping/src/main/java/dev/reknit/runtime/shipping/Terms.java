@@ -103,7 +103,9 @@ final class Terms {
         site.replace(TERM + term.token, term.bytes());
     }
 
-    /** Returns, from one listing, whether the object of a term exists and no later term has left a trace. */
+    /**
+     * Returns whether the object of a term exists and the site shows no sign of a later term. Lists the site only once.
+     */
     boolean isLast(Term term) throws IOException {
         List<String> names = site.list();
         return names.contains(TERM + term.token) && lastToken(names) == term.token;

@@ -49,7 +49,7 @@ final class Upload {
     private final Set<String> lost = new HashSet<>();
     private final Map<Bundler.Content, Extent> uploaded = new ConcurrentHashMap<>();
 
-    /** The objects of the current generation, with extents to verify them by. */
+    /** The objects of the current generation, each with the extents that are used to verify it. */
     private Map<String, List<Extent>> objects = new ConcurrentHashMap<>();
 
     private ObjectName last;
@@ -96,7 +96,8 @@ final class Upload {
     }
 
     /**
-     * Makes the next shipment verify the files that a failed one did not deliver, since much time may pass until then.
+     * Makes the next shipment verify again the files that a failed shipment did not deliver, because a long time may
+     * pass between the two shipments.
      */
     void distrustUnsent() {
         compared.retainAll(sent.keySet());
@@ -222,7 +223,10 @@ final class Upload {
         tails++;
     }
 
-    /** Begins a generation with exactly these files. It depends on no tail, and on no mostly unused bundle. */
+    /**
+     * Begins a generation that consists of exactly the given files. The new generation refers to no earlier tail, and
+     * to no bundle that is mostly unused.
+     */
     Generation index(long position, long millis, List<StoreFiles.Part> parts, Worker.Job check) throws IOException {
         last = last.next(ObjectName.INDEX);
         Bundler bundler = new Bundler(last, uploaded, this::write);

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /**
  * A thread that runs one job repeatedly: after each pause, and on request. A failed round is retried with backoff.
- * Pauses use real time, because the work does.
+ * Pauses are measured in real time, because the job also runs in real time.
  */
 final class Worker {
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -48,8 +48,8 @@ public final class Additions {
     private final Contents now;
 
     /**
-     * The unmatched entries. {@code gone} holds those of the copy, as values by key, and {@code come} holds the
-     * positions of those in the collection.
+     * The entries of the copy that have no match in the collection, as values by key. The next field, {@code come},
+     * holds the positions of the collection's entries that have no match in the copy.
      */
     private final Map<@Nullable Object, List<@Nullable Object>> gone = new IdentityHashMap<>(4);
 

@@ -16,8 +16,8 @@ public enum Answer {
     JOURNALED,
 
     /**
-     * The method returns a value, and is checkpointed only because its class is. It has not asked to wait for
-     * durability.
+     * The method returns a value, and is checkpointed only because its class is annotated. The method has not requested
+     * to wait for durability.
      */
     VALUE,
 

@@ -17,7 +17,9 @@ public final class ArrayLog {
     /** The longest array that is compared with its copy. Comparing takes many times as long as copying. */
     private static final int MAX_COMPARED = 1 << 12;
 
-    /** Logging and committing one element takes about as long as copying and comparing this many. */
+    /**
+     * The number of elements that can be copied and compared in the time that it takes to log and commit one element.
+     */
     private static final int ELEMENT_COST = 256;
 
     private ArrayLog() {}
@@ -43,8 +45,9 @@ public final class ArrayLog {
         if (from < 0 || count <= 0 || count > length - from) {
             return;
         }
-        // The choice between a whole copy and element entries affects a command's hash, which must match the hashes of
-        // stored commands. So within a replayable call, any range of more than four elements is saved as a whole copy.
+        // The choice between a whole copy and element entries affects the hash of a replayable call, which must match
+        // the hash that was stored for that call. So within a replayable call, any range of more than four elements is
+        // saved as a whole copy.
         if (count > 4 && (count > length / ELEMENT_COST || log.isInRepeatable())) {
             all(array, log);
         } else {

@@ -14,7 +14,10 @@ final class ArrayMarks {
     /** An array of up to this many elements is copied at once, which is cheaper than counting. */
     private static final int SMALL = 32;
 
-    /** A table with more arrays is replaced instead of cleared, because clearing costs time for each slot. */
+    /**
+     * If the table of marks holds more arrays than this, it is replaced instead of cleared, because clearing costs time
+     * for each slot.
+     */
     private static final int KEPT = 64;
 
     /** The approximate size of an element's entry, in bytes. */
@@ -26,7 +29,10 @@ final class ArrayMarks {
     /** The arrays whose element entries take as much memory as a copy. */
     private final ArrayList<Object> spent = new ArrayList<>(0);
 
-    /** The array that was written last, if it has a full copy; {@code wholeIn} is the epoch of that scope. */
+    /**
+     * The most recently written array, if the log has a full copy of it. {@code wholeIn} is the epoch of the scope to
+     * which that copy belongs.
+     */
     private @Nullable Object whole;
 
     private long wholeIn;
@@ -65,7 +71,7 @@ final class ArrayMarks {
             return copiedIn < Long.MAX_VALUE;
         }
 
-        /** Whether another element would take more memory than a copy. */
+        /** Returns whether logging another element would take more memory than copying the array. */
         boolean isSpent() {
             return !isCopied() && elements >= budget;
         }

@@ -36,7 +36,10 @@ final class Capture implements Codec.References {
     /** The path of the object whose references are being followed; null for a root. */
     private @Nullable ObjectPath place;
 
-    /** Whether those references are behind a transient field, where an object that cannot be captured is skipped. */
+    /**
+     * Whether the references being followed were reached through a transient field. If so, an object that cannot be
+     * captured is skipped.
+     */
     private boolean optional;
 
     private record Found(Object object, ObjectPath place, CaptureLayout layout, boolean optional) {}

@@ -53,7 +53,7 @@ final class CaptureLayouts {
         if (type.isArray()) {
             return new CaptureLayout(List.of(JdkCodecs.array(type)), null);
         }
-        // An enum constant is as global as a static field; a hidden class is a lambda.
+        // Neither is copied: an enum constant is global state, like a static field, and a hidden class is a lambda.
         if (Enum.class.isAssignableFrom(type) || type.isHidden()) {
             return CaptureLayout.SHARED;
         }

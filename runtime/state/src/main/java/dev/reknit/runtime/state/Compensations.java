@@ -33,7 +33,10 @@ final class Compensations {
         }
     }
 
-    /** Returns the tasks to run when the entries from a mark on and the given touches have been rolled back. */
+    /**
+     * Returns the tasks to run after a rollback of the log entries from the given position on, and of the given
+     * touches.
+     */
     List<Runnable> prepare(UndoLog log, int from, List<Touch> touched) {
         if (committed.isEmpty()) {
             return List.of();

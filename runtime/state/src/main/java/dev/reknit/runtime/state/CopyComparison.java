@@ -42,7 +42,10 @@ final class CopyComparison {
     private final Deque<Place> open = new ArrayDeque<>();
     private final Set<List<Node>> met = new HashSet<>();
 
-    /** The counterpart of each woven object of either copy, which shows whether both share the same objects. */
+    /**
+     * The counterpart, in the other copy, of each woven object. It is used to check that both copies share objects in
+     * the same way.
+     */
     private final Map<Node, Node> partners = new HashMap<>();
 
     /** A path, with descriptions of its two values. */

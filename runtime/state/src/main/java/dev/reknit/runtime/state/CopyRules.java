@@ -31,7 +31,7 @@ public final class CopyRules {
 
     private CopyRules() {}
 
-    /** Returns whether a scope must copy an object before the application gets it; false for null. */
+    /** Returns whether a scope must copy an object before application code accesses it; false for null. */
     public static boolean isCopied(@Nullable Object object) {
         return object != null && COPIED.get(object.getClass());
     }
@@ -49,7 +49,10 @@ public final class CopyRules {
         return isLast(type) && STABLE.get(type);
     }
 
-    /** Whether every field of the application's classes is logged by woven code. */
+    /**
+     * Returns whether woven code logs the writes to every field that the application's classes declare in the given
+     * type.
+     */
     private static boolean isTracked(Class<?> type) {
         if (!Tracked.class.isAssignableFrom(type)) {
             return false;
@@ -67,7 +70,10 @@ public final class CopyRules {
         return isShared(type, new HashSet<>());
     }
 
-    /** True for enums, lambdas, types that the rules share, and classes that have only final fields of such types. */
+    /**
+     * Returns whether instances of a type are shared instead of copied. This is true for enums, lambdas, types that the
+     * type rules classify as shared, and classes that have only final fields of such types.
+     */
     private static boolean isShared(Class<?> type, Set<Class<?>> above) {
         if (type.isArray()) {
             return false;

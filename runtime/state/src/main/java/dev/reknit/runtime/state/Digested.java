@@ -10,8 +10,8 @@ public enum Digested {
     FIELDS,
 
     /**
-     * The entries of tracked collections. Another process may have to copy the same collection instead, and then knows
-     * nothing of its changes. Changes that several threads make within one call are excluded.
+     * The entries of tracked collections. Another process may have to copy the same collection instead of tracking it,
+     * and then has no entries for its changes. Changes that several threads make within one call are excluded.
      */
     COLLECTIONS
 }

@@ -50,7 +50,10 @@ abstract class EntryStack {
 
     long[] numbers = new long[0];
 
-    /** The cursor for writing or reading an entry. */
+    /**
+     * The cursor for writing or reading an entry, as a position in the references; the next field is the position in
+     * the numbers.
+     */
     private int referenceCount;
 
     private int numberCount;
