@@ -14,7 +14,7 @@ final class Fault {
     private final AtomicInteger attempts = new AtomicInteger();
     private volatile boolean matched;
 
-    /** Adds this fault's effect to that of other faults. */
+    /** The effect of a fault, which is added to the combined effect of other faults on the same attempt. */
     interface Effect {
         Strike on(Strike strike);
     }

@@ -35,7 +35,7 @@ public final class IsolatedStores
     /** An active isolation. Its owner is the class of a test instance, or the context of a test class. */
     private record Isolation(Object owner, Runnable end) {}
 
-    /** For JUnit. */
+    /** Creates the extension. Called by JUnit. */
     public IsolatedStores() {}
 
     /**

@@ -20,7 +20,7 @@ public final class ReknitExtension implements BeforeEachCallback, AfterEachCallb
     private static final Namespace NAMESPACE = Namespace.create(ReknitExtension.class);
     private static final String SEED = "reknit.seed";
 
-    /** For JUnit. */
+    /** Creates the extension. Called by JUnit. */
     public ReknitExtension() {}
 
     @Override

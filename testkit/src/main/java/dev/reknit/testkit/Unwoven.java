@@ -47,7 +47,7 @@ final class Unwoven extends Throwable {
                     found.add(type);
                 }
             } catch (ClassNotFoundException | LinkageError | RuntimeException notToBeLookedAt) {
-                // Ignored, because the test's own failure is more informative.
+                // Skip a class that cannot be loaded; the test's own failure is more informative.
             }
         }
         return found.isEmpty() ? null : new Unwoven(found);
@@ -100,7 +100,7 @@ final class Unwoven extends Throwable {
                 case 1 -> texts[i] = in.readUTF();
                 case 5, 6 -> {
                     in.skipNBytes(8);
-                    i++; // numbers of eight bytes take two entries
+                    i++; // long and double constants take two entries
                 }
                 case 7 -> names.add(in.readUnsignedShort());
                 case 8, 16, 19, 20 -> in.skipNBytes(2);

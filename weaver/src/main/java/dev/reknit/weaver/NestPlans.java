@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** Answers the tracking analysis's questions about how a weaver would weave the classes of a nest. */
+/** Tells the tracking analysis how a weaver would weave the classes of a nest. */
 record NestPlans(Weaver weaver, Rules rules, ClassIndex index) implements TrackingDecisions.Plans {
     @Override
     public List<MethodModel> checkpointed(ClassModel type, byte[] classFile) {

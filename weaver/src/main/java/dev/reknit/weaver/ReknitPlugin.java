@@ -212,7 +212,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
     public void close() {}
 
     /** Puts the rewriter into Byte Buddy's chain of visitors. */
-    @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
+    @SuppressWarnings("ArrayRecordComponent") // the array is only passed on, never compared
     private record Rewrite(
             byte[] classFile, ClassPlan plan, @Nullable TrackedNest nest, boolean isHelper, ClassIndex index)
             implements AsmVisitorWrapper {

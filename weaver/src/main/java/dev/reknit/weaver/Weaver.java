@@ -186,7 +186,10 @@ public final class Weaver {
         return report.withProblems(problems);
     }
 
-    /** Returns the problems of previously woven classes that may be part of a durable object's state. */
+    /**
+     * Returns the problems that arise because classes in a durable object's state were woven earlier and are now
+     * outdated.
+     */
     List<Problem> outdated(ClassPlan plan, byte[] classFile, @Nullable TrackedNest nest, ClassIndex index) {
         if (plan.durable() == null || ownership == null) {
             return List.of();

@@ -10,5 +10,5 @@ import org.jspecify.annotations.Nullable;
  * @param alreadyWoven whether the class is unchanged because it was woven before
  * @param report the guarded members of the class, and the problems with its annotations
  */
-@SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
+@SuppressWarnings("ArrayRecordComponent") // the array is only passed on, never compared
 public record Weaving(byte @Nullable [] classFile, boolean alreadyWoven, ClassReport report) {}

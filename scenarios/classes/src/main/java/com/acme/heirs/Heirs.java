@@ -107,7 +107,7 @@ public final class Heirs {
         }
     }
 
-    /** The compiler adds a bridge from {@code take(Object)}. */
+    /** Overrides a generic method, so the compiler adds the bridge method {@code take(Object)}. */
     public static class TakingText extends Taking<String> {
         private final IntSupplier script;
 

@@ -4,7 +4,7 @@ import dev.reknit.Retry;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 
-/** Methods that call one another, under one annotation. */
+/** Methods that call one another, all guarded by one class-level annotation. */
 @Retry(maxRetries = 3, jitter = 0)
 public class Orders {
     /** Calls a guarded method that in turn calls another guarded method. */

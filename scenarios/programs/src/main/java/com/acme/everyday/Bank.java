@@ -54,7 +54,7 @@ public class Bank {
         accounts.remove(owner);
     }
 
-    /** Not journaled. */
+    /** Sets or clears a second reference to the catalogue, without journaling. */
     void refer(boolean toCatalog) {
         second = toCatalog ? catalog : null;
     }

@@ -4,7 +4,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.function.BiConsumer;
 
-/** Copies every instance field, as cloning libraries do, and so also those that the weaver has added. */
+/** Copies every instance field, as cloning libraries do, including the fields that the weaver has added. */
 final class Copier {
     static final BiConsumer<Object, Object> ALL_FIELDS = Copier::copy;
 

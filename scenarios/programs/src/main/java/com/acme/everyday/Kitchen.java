@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Has dishes whose collections were created by the JDK, and which callers change before and after they join the state.
+ * A durable kitchen with dishes whose collections were created by the JDK. Callers change the dishes both before and
+ * after the dishes become part of the state.
  */
 @Checkpointed(every = 5)
 public class Kitchen {

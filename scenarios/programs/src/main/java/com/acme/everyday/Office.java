@@ -123,7 +123,7 @@ public class Office {
     @Checkpointed
     void reorganizeOrHire(int clerk, String name) {
         try {
-            if (this instanceof Tracked) { // The plain twin cannot roll back.
+            if (this instanceof Tracked) { // The unwoven twin of this class cannot roll back.
                 reorganize(clerk, name, true);
             }
         } catch (Refused expected) {

@@ -29,7 +29,7 @@ final class Parcel {
         scans.add(place + " sorting centre");
     }
 
-    /** Changes the list twice, without effect. */
+    /** Adds a scan and removes it again, so the list is modified but ends up unchanged. */
     void rescan() {
         scans.add("again");
         scans.remove(scans.size() - 1);

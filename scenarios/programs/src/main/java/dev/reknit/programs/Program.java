@@ -25,7 +25,10 @@ public interface Program {
     /** Executes a step, and propagates its exception. */
     void play(Step step) throws Throwable;
 
-    /** Clears the variables between two runs, and keeps the objects. Used for the twin, which is never restarted. */
+    /**
+     * Clears the program's variables between two runs, but keeps its objects. Used for the unwoven twin, which is never
+     * restarted.
+     */
     void forget();
 
     /** Returns whether an object can be released and constructed again. */

@@ -129,7 +129,7 @@ public final class Console {
         Checkpoints.delete(Account.class, owner);
     }
 
-    /** Concurrent calls share entries of the Raft log. */
+    /** Makes the given number of calls concurrently, so that they share entries of the Raft log. */
     private void countConcurrently(int calls) {
         Sessions sessions = sessions();
         Stream.generate(() -> CompletableFuture.runAsync(sessions::count, task -> new Thread(task).start()))

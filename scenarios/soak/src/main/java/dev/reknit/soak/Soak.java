@@ -21,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
  * {@linkplain Books inconsistent counts}. It can run only once in a process, because its counters are static.
  */
 public final class Soak {
-    /** The minimum duration for which the heap must be flat. Shorter runs are still warming up. */
+    /** The minimum test duration at which heap growth counts as a problem. Shorter runs are still warming up. */
     private static final Duration LONG = Duration.ofSeconds(60);
 
     private static final long ALLOWED_GROWTH = 1 << 20;
@@ -109,7 +109,7 @@ public final class Soak {
         return () -> {
             while (!over) {
                 going.with(() -> {
-                    // Calls of one method follow each other, so that each is run at full speed.
+                    // Call the same method for a whole batch, so that it runs at full speed.
                     Trial trial = trials[random.nextInt(trials.length)];
                     for (int i = 0; i < BATCH; i++) {
                         trial.call(guarded, random.nextLong(), random.nextInt(20) == 0, going);

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.stereotype.Service;
 
-/** The points that customers collect. They are in no database, and survive a restart. */
+/** The points that customers collect. The points survive a restart although they are not stored in a database. */
 @Service
 @Checkpointed
 class Points {

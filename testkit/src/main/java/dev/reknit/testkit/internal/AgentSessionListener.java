@@ -6,7 +6,7 @@ import org.junit.platform.launcher.LauncherSessionListener;
 
 /** Attaches the agent, if it is needed and present, before JUnit's discovery loads the classes under test. */
 public final class AgentSessionListener implements LauncherSessionListener {
-    /** For JUnit. */
+    /** Creates the listener. Called by JUnit. */
     public AgentSessionListener() {}
 
     @Override

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The rules of {@link Atomic}. */
+/** Validates uses of {@link Atomic}. */
 final class AtomicCheck implements Check {
     static final String ANNOTATION = "Ldev/reknit/Atomic;";
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";

@@ -8,7 +8,7 @@ import dev.reknit.weaver.model.AnnotationValues;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The rules of {@link dev.reknit.BackedUp}. */
+/** Validates uses of {@link dev.reknit.BackedUp}. */
 final class BackedUpCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {

@@ -27,11 +27,11 @@ final class BoundFields extends MethodVisitor {
     private static final Pattern VIEWS = Pattern.compile(
             "requireNonNull|keySet|values|entrySet|(sub|head|tail|descending)[A-Z].*|(unmodifiable|synchronized)[A-Z].*");
 
-    /** Methods that keep a function for later. */
+    /** Matches the names of methods that retain a function argument in order to call it later. */
     private static final Pattern KEEP_FUNCTIONS = Pattern.compile(
             "(add|put|offer|set|on|register|subscribe|listen|schedule|submit|execute|then|when|gauge)([A-Z].*)?");
 
-    /** Methods that retain any argument. */
+    /** Matches the names of methods that retain their arguments, whether or not they are functions. */
     private static final Pattern KEEP_OBJECTS = Pattern.compile("(register|subscribe|watch|monitor|gauge)([A-Z].*)?");
 
     private static final Pattern CONTAINERS = Pattern.compile(

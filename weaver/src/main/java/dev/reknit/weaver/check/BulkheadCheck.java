@@ -6,7 +6,7 @@ import dev.reknit.runtime.bulkhead.BulkheadNumbers;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.util.List;
 
-/** The rules of {@link Bulkhead}. */
+/** Validates uses of {@link Bulkhead}. */
 final class BulkheadCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {

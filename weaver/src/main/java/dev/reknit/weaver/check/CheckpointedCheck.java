@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import net.bytebuddy.jar.asm.Type;
 
-/** The rules of {@link dev.reknit.Checkpointed}. */
+/** Validates uses of {@link dev.reknit.Checkpointed}. */
 final class CheckpointedCheck implements Check {
     /** The attributes that configure durable objects rather than individual calls. */
     private static final List<String> OF_OBJECTS =
@@ -81,8 +81,8 @@ final class CheckpointedCheck implements Check {
     }
 
     /**
-     * Rejects object-level attributes that a method's annotation or a rule sets in addition to the attributes of the
-     * class.
+     * Rejects an attribute that configures durable objects if a method's annotation or a rule sets it to a value other
+     * than the class's value.
      */
     private static void checkOnlyAboutCalls(Subject subject, Map<String, Object> ofClass, Problems problems) {
         for (String each : OF_OBJECTS) {

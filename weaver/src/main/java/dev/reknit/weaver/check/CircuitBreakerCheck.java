@@ -8,7 +8,7 @@ import dev.reknit.weaver.model.AnnotationValues;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** The rules of {@link CircuitBreaker}. */
+/** Validates uses of {@link CircuitBreaker}. */
 final class CircuitBreakerCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {

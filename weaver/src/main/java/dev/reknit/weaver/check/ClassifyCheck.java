@@ -8,7 +8,7 @@ import dev.reknit.weaver.model.MethodModel;
 import java.util.List;
 import net.bytebuddy.jar.asm.Type;
 
-/** The rules of {@link Classify}. */
+/** Validates uses of {@link Classify}. */
 final class ClassifyCheck implements Check {
     @Override
     public void check(Subject at, Problems problems) {

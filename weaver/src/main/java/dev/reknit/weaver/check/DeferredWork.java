@@ -19,8 +19,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Detects result types that do their work after the method has returned. A policy guards only the call, unless a
- * {@link DeferredResult} exists for the type.
+ * Detects result types, such as publishers and tasks, whose work runs only after the method has returned. A policy
+ * guards only the method call and not that deferred work, unless a {@link DeferredResult} exists for the type.
  */
 public final class DeferredWork {
     private static final String SERVICE = DeferredResult.class.getName();

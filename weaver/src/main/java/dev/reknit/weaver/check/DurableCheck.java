@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** The rules of {@link dev.reknit.Checkpointed} on a class, except those about the types in its state. */
+/** Validates {@link dev.reknit.Checkpointed} on a class. The types in the class's state are validated elsewhere. */
 final class DurableCheck {
     private static final String ANNOTATION = "Ldev/reknit/Checkpointed;";
 

@@ -4,7 +4,7 @@ import dev.reknit.weaver.model.FieldModel;
 import java.util.Objects;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** The rules of {@link dev.reknit.Ephemeral}. */
+/** Validates uses of {@link dev.reknit.Ephemeral}. */
 final class EphemeralCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {

@@ -16,11 +16,13 @@ import net.bytebuddy.jar.asm.Type;
  * them and takes precedence. Defaults are always valid, so only explicit values are checked.
  */
 final class FailureLists {
-    /** Interfaces, annotations and attributes that identify languages without checked exceptions. */
+    /** The interfaces that identify a class as compiled from a language without checked exceptions. */
     private static final Set<String> UNDECLARED_INTERFACES = Set.of("groovy/lang/GroovyObject");
 
+    /** The annotations that identify a class as compiled from a language without checked exceptions. */
     private static final Set<String> UNDECLARED_ANNOTATIONS = Set.of("Lkotlin/Metadata;");
 
+    /** The class file attributes that identify a language without checked exceptions. */
     private static final Set<String> UNDECLARED_ATTRIBUTES = Set.of("Scala", "ScalaSig");
 
     private static final String TIMEOUT = "Ldev/reknit/Timeout;";

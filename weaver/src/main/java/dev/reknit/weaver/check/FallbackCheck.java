@@ -6,7 +6,7 @@ import dev.reknit.weaver.model.AnnotationValues;
 import java.util.List;
 import net.bytebuddy.jar.asm.Type;
 
-/** The rules of {@link dev.reknit.Fallback}. */
+/** Validates uses of {@link dev.reknit.Fallback}. */
 final class FallbackCheck implements Check {
     private static final String NO_HANDLER = "dev/reknit/Fallback$None";
 

@@ -7,7 +7,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of {@link dev.reknit.Fallback#value()}. */
+/** Validates the handler class that {@link dev.reknit.Fallback#value()} names. */
 final class FallbackHandlers {
     private static final String STEREOTYPE = "Lorg/springframework/stereotype/";
 
@@ -55,7 +55,8 @@ final class FallbackHandlers {
         TypeUse given =
                 types.argument(new TypeUse.Named(handler.getInternalName(), List.of()), "dev/reknit/FallbackHandler");
         TypeUse result = Signatures.sourceResult(method);
-        // A handler of Object is meant for methods with different result types.
+        // A FallbackHandler of Object is accepted for any method, because it is meant to serve methods with different
+        // result types.
         boolean open = given instanceof TypeUse.Named named && named.name().equals("java/lang/Object");
         boolean fits = Signatures.hasNoResult(method) || open || answers(types, method, given);
         if (!fits) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of {@link dev.reknit.Fallback#fallbackMethod()}. */
+/** Validates the method that {@link dev.reknit.Fallback#fallbackMethod()} names. */
 final class FallbackMethods {
     static final String ATTRIBUTE = "fallbackMethod";
     private static final Type THROWABLE = Type.getObjectType("java/lang/Throwable");

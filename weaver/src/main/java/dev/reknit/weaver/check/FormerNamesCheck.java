@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The rules of {@link dev.reknit.FormerNames}. */
+/** Validates uses of {@link dev.reknit.FormerNames}. */
 final class FormerNamesCheck implements Check {
     static final String ANNOTATION = "Ldev/reknit/FormerNames;";
 

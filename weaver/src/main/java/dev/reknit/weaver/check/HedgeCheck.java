@@ -8,7 +8,7 @@ import dev.reknit.weaver.model.MethodModel;
 import java.util.List;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** The rules of {@link dev.reknit.Hedge}. */
+/** Validates uses of {@link dev.reknit.Hedge}. */
 final class HedgeCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {

@@ -27,7 +27,7 @@ public record Initializer(List<Instruction> code) {
         }
     }
 
-    /** Writes the expression alone, which must not use the object. */
+    /** Emits only the initializer's expression, without the assignment. The expression must not use {@code this}. */
     public void writeValue(MethodVisitor into) {
         for (Instruction each : code.subList(0, code.size() - 1)) {
             write(each.opcode(), each.operand(), into);

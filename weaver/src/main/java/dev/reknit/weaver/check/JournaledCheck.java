@@ -11,7 +11,7 @@ import java.util.Optional;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
-/** The rules of {@link Journaled}. */
+/** Validates uses of {@link Journaled}. */
 final class JournaledCheck implements Check {
     static final String ANNOTATION = "Ldev/reknit/Journaled;";
 

@@ -7,7 +7,10 @@ import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
-/** The rules of {@link dev.reknit.Key} on a field. On a parameter, only the rules of the policy that uses it apply. */
+/**
+ * Validates {@link dev.reknit.Key} on a field. A key parameter is validated only by the check of the policy that uses
+ * the key.
+ */
 final class KeyCheck implements Check {
     private static final String KINDS = "String, UUID, whole numbers, char, enums";
     private static final Set<String> CLASSES = Set.of(

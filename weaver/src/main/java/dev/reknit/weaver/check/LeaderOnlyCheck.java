@@ -3,7 +3,7 @@ package dev.reknit.weaver.check;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.lock.LockNumbers;
 
-/** The rules of {@link dev.reknit.LeaderOnly}. */
+/** Validates uses of {@link dev.reknit.LeaderOnly}. */
 final class LeaderOnlyCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {

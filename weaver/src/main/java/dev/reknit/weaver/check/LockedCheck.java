@@ -5,7 +5,7 @@ import dev.reknit.runtime.lock.LockNumbers;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.util.List;
 
-/** The rules of {@link dev.reknit.Locked}. */
+/** Validates uses of {@link dev.reknit.Locked}. */
 final class LockedCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {

@@ -12,8 +12,9 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Finds handlers for exceptions that a step delivers as {@code StepFailedException}. That happens if a field holds an
- * object that is neither serializable nor of a type that a step can return.
+ * Finds catch blocks that would miss a step's exception because the step delivers it as a {@code StepFailedException}.
+ * That happens if a field of the exception holds an object that is neither serializable nor of a type that a step can
+ * return.
  */
 record MissedCatches(Subject subject, WorkflowCalls calls) {
     private static final Set<String> CATCH_ALL =
@@ -33,7 +34,7 @@ record MissedCatches(Subject subject, WorkflowCalls calls) {
         calls.reach(calls.of(step)).stream()
                 .filter(each -> each.use.name().equals("<init>"))
                 .forEach(each -> thrown.add(each.use.owner()));
-        // The code of libraries is not followed, so their exceptions may come from any step.
+        // Library code is not analyzed, so assume that any step may throw a library's exceptions.
         caught.stream()
                 .filter(each -> !Application.of(subject.type().name()).has(each))
                 .forEach(thrown::add);

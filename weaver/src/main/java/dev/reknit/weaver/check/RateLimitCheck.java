@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import net.bytebuddy.jar.asm.Type;
 
-/** The rules of {@link RateLimit}. */
+/** Validates uses of {@link RateLimit}. */
 final class RateLimitCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The rules of {@link dev.reknit.Redundant} on a method. */
+/** Validates {@link dev.reknit.Redundant} on a method. */
 final class RecoveryBlock {
     private static final String ATTRIBUTE = "alternates";
 

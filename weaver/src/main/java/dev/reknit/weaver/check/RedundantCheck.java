@@ -2,7 +2,7 @@ package dev.reknit.weaver.check;
 
 import java.util.List;
 
-/** The rules of {@link dev.reknit.Redundant}, which differ for fields, methods and classes. */
+/** Validates uses of {@link dev.reknit.Redundant}. The rules differ for fields, methods and classes. */
 final class RedundantCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {

@@ -9,7 +9,7 @@ import dev.reknit.weaver.model.MethodModel;
 import java.util.List;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** The rules of {@link dev.reknit.Redundant} on a class. */
+/** Validates {@link dev.reknit.Redundant} on a class. */
 final class RedundantClass {
     private static final int MAX_REPLICAS = 15;
     private static final String OUTBOX = "Ldev/reknit/runtime/durable/Outbox;";

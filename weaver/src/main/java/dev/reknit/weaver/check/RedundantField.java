@@ -9,7 +9,7 @@ import java.util.List;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of {@link Redundant} on a field. */
+/** Validates {@link Redundant} on a field. */
 final class RedundantField {
     private static final String SOURCES = "an Iterable, an array, a Stream (from a method), or a Supplier of these";
 
@@ -58,7 +58,7 @@ final class RedundantField {
         if (field.isFinal()) {
             problems.error(at, "the field is final, but Reknit fills it; remove final");
         }
-        // In a woven class, the assignment is Reknit's own.
+        // Skip a class that is already woven: there, Reknit's generated code assigns the field.
         List<MethodModel> assigning =
                 at.type().isWoven() ? List.of() : at.type().methods();
         for (MethodModel each : assigning) {

@@ -38,7 +38,9 @@ public final class ReplayCheck {
         }
     }
 
-    /** Private methods and lambdas are replayed with the journaled methods that call them. */
+    /**
+     * Checks private methods and lambdas, because they are replayed together with the journaled methods that call them.
+     */
     private static void checkPrivateMethods(Subject at, Problems problems) {
         List<MethodModel> methods = at.type().methods();
         if (methods.stream().noneMatch(ReplayCheck::isJournaled)) {

@@ -9,8 +9,8 @@ import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * The rules of {@link dev.reknit.Replicated}. Journaled methods run on every member; changes by other methods would
- * reach only one.
+ * Validates uses of {@link dev.reknit.Replicated}. Journaled methods run on every cluster member, whereas a change made
+ * by any other method would reach only one member.
  */
 final class ReplicatedCheck implements Check {
     static final String ANNOTATION = "Ldev/reknit/Replicated;";

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The rules of {@link Retry}. */
+/** Validates uses of {@link Retry}. */
 final class RetryCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {

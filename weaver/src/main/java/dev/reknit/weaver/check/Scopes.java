@@ -6,7 +6,7 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
 import net.bytebuddy.jar.asm.Type;
 
-/** The rules of the attributes {@code scope} and {@code name}, which several policies share. */
+/** Validates the attributes {@code scope} and {@code name}, which several policies share. */
 final class Scopes {
     private Scopes() {}
 

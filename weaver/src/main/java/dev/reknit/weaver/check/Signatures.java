@@ -166,7 +166,7 @@ final class Signatures {
                 names.add(until(":"));
                 while (text.charAt(at) == ':') {
                     at++;
-                    if (text.charAt(at) != ':') { // an empty class bound before an interface
+                    if (text.charAt(at) != ':') { // the class bound may be empty
                         type();
                     }
                 }

@@ -238,7 +238,10 @@ final class StateWalk {
                 .orElse(null);
     }
 
-    /** A JDK class without a rule of its own inherits the verdict of a supertype whose subtypes are all rejected. */
+    /**
+     * Returns whether a class can be captured. A JDK class without a rule of its own is rejected if it has a supertype
+     * whose subtypes are all rejected.
+     */
     private Verdict verdict(String name) {
         Verdict own = CapturableTypes.verdict(Display.dotted(name));
         if (own.kind() != Kind.UNKNOWN || !isPlatform(name)) {

@@ -61,7 +61,8 @@ final class StaticInputs {
                 }
                 String generator = replicated ? unrecordedGenerator(at, each) : null;
                 if (generator != null) {
-                    // ReplayCheck reports direct uses.
+                    // Skip ThreadLocalRandom in the journaled method itself, because ReplayCheck already reports that
+                    // use.
                     if (!method.equals(root) || !generator.startsWith("ThreadLocalRandom")) {
                         problems.error(
                                 at,

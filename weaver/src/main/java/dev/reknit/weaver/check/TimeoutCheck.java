@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** The rules of {@link dev.reknit.Timeout}. */
+/** Validates uses of {@link dev.reknit.Timeout}. */
 final class TimeoutCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {

@@ -134,7 +134,7 @@ public final class TransientInitializers {
         }
 
         private void tested(boolean againstNull) {
-            // Code cannot rebuild a final field.
+            // Only a non-final field is excluded, because code cannot rebuild a final field after finding it null.
             if (againstNull
                     && loaded != null
                     && type.field(loaded).filter(FieldModel::isFinal).isEmpty()) {
@@ -156,7 +156,7 @@ public final class TransientInitializers {
          */
         private int depth = -1;
 
-        /** Whether the last instruction has loaded {@code this} within a candidate. */
+        /** Whether the last instruction loaded {@code this} inside a candidate initializer. */
         private boolean hasThis;
 
         private boolean mayHaveReturned;

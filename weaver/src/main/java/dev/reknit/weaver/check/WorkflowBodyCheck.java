@@ -121,7 +121,8 @@ final class WorkflowBodyCheck {
                 .toList()) {
             for (Access each : calls.reach(calls.of(step))) {
                 Access field = changedField(each);
-                // Code that the workflow body also runs, such as a lazy initialization, runs again in a replay.
+                // Ignore a change that the workflow body also makes, such as a lazy initialization, because a replay
+                // repeats that change.
                 if (field != null
                         && isOfReceiver(field.use, step)
                         && read.contains(declaration(field.use))

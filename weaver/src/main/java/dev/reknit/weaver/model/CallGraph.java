@@ -22,7 +22,9 @@ import net.bytebuddy.jar.asm.Opcodes;
 public final class CallGraph {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
 
-    /** Bounds the analysis, and thus the start-up time, for any application. */
+    /**
+     * The maximum number of methods to visit. It bounds the analysis, and thus the start-up time, for any application.
+     */
     private static final int MAX_METHODS = 20_000;
 
     /**

@@ -17,8 +17,8 @@ final class CallerQuestions extends MethodVisitor {
     private final List<String> into;
 
     /**
-     * Whether the last instruction created a throwable, whose stack trace is then the current stack and not a
-     * failure's.
+     * Whether the last instruction created a throwable. Reading the stack trace of such a new throwable inspects the
+     * current stack rather than an earlier failure.
      */
     private boolean madeThrowable;
 

@@ -184,7 +184,7 @@ public final class ClassIndex {
                 return true;
             }
             for (String each : raw == null ? Set.<String>of() : raw.kin()) {
-                // damaged classes may form a cycle
+                // Visit each type only once, because damaged class files may form an inheritance cycle.
                 if (!Marks.isOurs(each) && askedBy.putIfAbsent(each, next) == null) {
                     ahead.add(each);
                 }

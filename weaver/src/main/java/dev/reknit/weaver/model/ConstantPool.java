@@ -47,7 +47,7 @@ public final class ConstantPool {
                 case TEXT -> at += 3 + ((bytes[at + 1] & 0xFF) << 8 | bytes[at + 2] & 0xFF);
                 case 5, 6 -> {
                     at += 9;
-                    i++; // numbers of eight bytes take two entries
+                    i++; // long and double constants take two entries
                 }
                 case 3, 4, 9, 10, 11, 12, 17, 18 -> at += 5;
                 case 15 -> at += 4;

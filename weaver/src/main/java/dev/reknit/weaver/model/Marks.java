@@ -11,7 +11,7 @@ public final class Marks {
     /** The descriptor of the annotation that marks a parameter as the key. */
     public static final String KEY = "Ldev/reknit/Key;";
 
-    /** The descriptor of the annotation that gives the objects of a class replicas. */
+    /** The descriptor of the {@code @Redundant} annotation, which on a class gives each instance replicas. */
     public static final String REDUNDANT = "Ldev/reknit/Redundant;";
 
     /** The prefix of the names of generated members. */

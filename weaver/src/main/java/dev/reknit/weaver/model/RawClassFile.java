@@ -79,10 +79,12 @@ public final class RawClassFile {
     /** The offset of each constant pool entry; null until the pool has been {@linkplain #scan scanned}. */
     private int @Nullable [] positions;
 
-    /** The entries with the names of the attributes that hold annotations; 0 if there is none. */
+    /** The constant pool index of the name {@code RuntimeVisibleAnnotations}; 0 if the pool lacks it. */
     private int visible;
 
+    /** The constant pool index of the name {@code RuntimeInvisibleAnnotations}; 0 if the pool lacks it. */
     private int invisible;
+
     private boolean hasDynamic;
     private boolean hasMain;
     private boolean hasLoadClass;
@@ -171,7 +173,7 @@ public final class RawClassFile {
                 int unused = attributes(at, names, pool);
             }
         } catch (ArrayIndexOutOfBoundsException damaged) {
-            // Return the names found before the damage.
+            // The class file is damaged; return the names found so far.
         }
         return names;
     }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Weaves all classes of a project together, and writes nothing.
+ * Weaves all classes of a project together in memory, without writing any file.
  *
  * <p>A woven class depends on many others: its supertypes, the durable classes that contain it, the classes that write
  * its fields, and the journaled methods that call it. These dependencies are not tracked. Instead, the result is a

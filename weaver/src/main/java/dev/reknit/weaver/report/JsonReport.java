@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats a report as JSON. */
 final class JsonReport {
-    /** Incremented when a reader of the old format would misread the new one. Adding members needs no new version. */
+    /**
+     * The version of the JSON format. It is incremented when a reader of the old format would misread the new one.
+     * Adding members needs no new version.
+     */
     private static final int VERSION = 1;
 
     private JsonReport() {}

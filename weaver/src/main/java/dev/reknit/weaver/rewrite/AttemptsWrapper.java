@@ -208,9 +208,9 @@ final class AttemptsWrapper {
     }
 
     /**
-     * Loads the policy chain ({@code Way}) for the receiver's class. Most receivers are of the declaring class itself,
-     * which JIT-compiled code can test with a pointer that it has already loaded. The gate's general lookup takes three
-     * dependent loads.
+     * Loads the policy chain ({@code Way}) for the receiver's class. Most receivers are instances of exactly the
+     * declaring class, so that case is tested first: JIT-compiled code can test it with a pointer that it has already
+     * loaded, whereas the gate's general lookup takes three dependent loads.
      */
     private void findWay(List<Object> locals) {
         if (emit.isOfOwner()) {
@@ -251,7 +251,7 @@ final class AttemptsWrapper {
         for (int slot = tickets.length - 1; slot >= 0; slot--) {
             Label left = new Label();
             code.visitVarInsn(Opcodes.LLOAD, tickets[slot]);
-            code.visitInsn(Opcodes.LCONST_0); // Admission.QUIET
+            code.visitInsn(Opcodes.LCONST_0); // 0 is the ticket Admission.QUIET
             code.visitInsn(Opcodes.LCMP);
             code.visitJumpInsn(Opcodes.IFEQ, left);
             loadAdmission(slot);

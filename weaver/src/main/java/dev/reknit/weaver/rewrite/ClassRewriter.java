@@ -133,7 +133,7 @@ public final class ClassRewriter extends ClassVisitor {
             Set<String> candidates = new HashSet<>(stateGates.keySet());
             for (MethodPlan each : plan.methods()) {
                 if (each.isAtomic()) {
-                    // Excluded, because an atomic method also locks other objects.
+                    // Exclude an atomic method, because it also locks objects other than its receiver.
                     candidates.remove(key(each.method()));
                 }
             }

@@ -11,8 +11,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Writes code around a method's parameters: loads, boxes, frames. The code's own local variables
- * come after the parameters, in the order in which they are declared.
+ * Generates the bytecode that wrappers have in common: loading and boxing a method's parameters, and stack map frames.
+ * The wrapper's own local variables come after the parameters, in the order in which they are declared.
  */
 final class Emitter {
     /** The maximum number of stack slots below the parameter array in a call into the runtime. */

@@ -14,8 +14,8 @@ final class JournalWrapper extends StateWrapper {
     private final boolean hasMonitor;
 
     /**
-     * Creates the wrapper. If {@code hasMonitor} is true, this tier runs while holding the object's monitor, and leaves
-     * it to the enclosing tier to wait until the call is durable.
+     * Creates the wrapper. If {@code hasMonitor} is true, the generated code runs while holding the object's monitor,
+     * and does not wait until the call is durable; the enclosing tier does that.
      */
     JournalWrapper(Emitter emit, boolean hasMonitor) {
         super(emit, Names.JOURNALED_CALL);

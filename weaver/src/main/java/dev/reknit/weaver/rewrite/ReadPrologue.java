@@ -11,8 +11,8 @@ import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Prepends a test to the methods of a durable class that open no scope: if the object is replicated across machines,
- * the read goes through the runtime. {@link ReadGate} shows the equivalent Java code.
+ * Prepends a test to those methods of a durable class that open no rollback scope: if the object is replicated across
+ * machines, the call goes through the runtime as a read. {@link ReadGate} shows the equivalent Java code.
  */
 final class ReadPrologue extends MethodVisitor {
     private static final String GATE = Type.getInternalName(ReadGate.class);

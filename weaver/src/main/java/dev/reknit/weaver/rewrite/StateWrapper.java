@@ -15,12 +15,10 @@ abstract class StateWrapper {
     final Emitter emit;
     final MethodVisitor code;
 
-    /**
-     * {@code type} is the internal name of the type that opening the gate returns; {@code opened} is the local variable
-     * that holds the returned object.
-     */
+    /** The internal name of the type that opening the gate returns. */
     final String type;
 
+    /** The local variable that holds the object that opening the gate returned. */
     final int opened;
 
     StateWrapper(Emitter emit, String type) {
@@ -31,12 +29,14 @@ abstract class StateWrapper {
     }
 
     /**
-     * Opens the gate, which is on the stack below the receiver. {@code logs} is true if a body that writes an undo log
-     * exists.
+     * Generates the call that opens the gate; the gate and the receiver are already on the stack. {@code logs} is true
+     * if the method has a variant of its body that writes an undo log.
      */
     abstract void open(boolean logs);
 
-    /** Generates the code between opening the gate and calling the body. A failure there fails the call. */
+    /**
+     * Generates the code that runs between opening the gate and calling the body. If that code throws, the call fails.
+     */
     void begin() {}
 
     /** Generates the code that reports a normal return. {@code result} is the local variable that holds the result. */

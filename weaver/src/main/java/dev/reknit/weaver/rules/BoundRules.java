@@ -63,7 +63,7 @@ final class BoundRules implements Rules {
         try {
             Matcher matcher = free != null ? free : new Matcher(rules, index);
             Map<String, List<Added>> added = matcher.match(type, classFile, candidates);
-            // If matching throws, the matcher is not returned to the pool, because its state may be incomplete.
+            // Return the matcher to the pool only on success, because an exception may leave its state incomplete.
             idle.add(matcher);
             return method -> added.getOrDefault(method.name() + method.descriptor(), List.of());
         } catch (RuntimeException | Error failure) {

@@ -51,7 +51,7 @@ final class ClassFileWorld extends BcelWorld {
         try {
             return delegate(type, name, classFile);
         } catch (RuntimeException | AssertionError damaged) {
-            return null; // treated as missing
+            return null; // A damaged class is treated as missing.
         }
     }
 

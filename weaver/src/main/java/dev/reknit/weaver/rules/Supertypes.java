@@ -24,12 +24,12 @@ final class Supertypes {
     private final Map<String, Known> known = new ConcurrentHashMap<>();
 
     /**
-     * A type that others extend.
+     * The cached facts about a supertype.
      *
-     * @param above its supertypes and itself, by internal name
+     * @param above the type itself and its supertypes, by internal name
      * @param passedOn for each annotation, whether this type or a superclass may have it
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // the array is never compared
     private record Known(Map<String, TypeName> above, boolean[] passedOn) {}
 
     /**

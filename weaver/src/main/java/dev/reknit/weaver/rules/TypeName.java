@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A type name split into segments: packages, enclosing types, and the simple name. */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // the array is never compared
 record TypeName(char[][] segments) {
     /** Splits an internal name. */
     static TypeName of(String name) {

@@ -64,8 +64,9 @@ final class ValueRanges {
     }
 
     /**
-     * Returns whether a problem is certain regardless of the method that the rule selects. That is not the case for
-     * strings, which name members or keys, nor for an attribute that this rule omits, which may be set elsewhere.
+     * Returns whether a problem occurs regardless of which method the rule selects. That does not hold for a problem
+     * with a string attribute, because strings name members or keys, nor for a problem with an attribute that this rule
+     * omits, because it may be set elsewhere.
      */
     private static boolean isAboutValuesAlone(AnnotationValues values, Problem problem) {
         String attribute = problem.attribute().substring(problem.attribute().indexOf('.') + 1);

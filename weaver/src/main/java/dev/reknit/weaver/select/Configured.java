@@ -158,7 +158,7 @@ public final class Configured {
         }
         Map<String, Setting> set = settings(type, method, applied);
         Map<String, Value> values = new LinkedHashMap<>();
-        // check() reports invalid settings.
+        // Ignore invalid settings here, because check() reports them.
         parse(set, applied.values(), index, (name, refused) -> {})
                 .forEach((name, value) -> values.put(name, value(value, set.get(name))));
         Map<String, Object> overrides = new LinkedHashMap<>();
@@ -169,7 +169,7 @@ public final class Configured {
                     .forEach((name, value) ->
                             values.put(name, value(value, defaults.settings().get(name))));
         } catch (SettingException refused) {
-            // Reported by check().
+            // Ignore the invalid values here, because check() reports them.
         }
         return values;
     }

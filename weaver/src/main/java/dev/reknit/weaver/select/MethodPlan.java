@@ -72,8 +72,8 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
     }
 
     /**
-     * Returns the number of admissions that the woven code enters inline. If the configuration adds a further
-     * admission, calls take the slow path.
+     * Returns the number of admissions that the woven code enters inline. An admission is the work that a policy does
+     * even if the first attempt succeeds. If the configuration adds a further admission, calls take the slow path.
      */
     public int slots() {
         int slots = classifiesResults() ? 1 : 0;

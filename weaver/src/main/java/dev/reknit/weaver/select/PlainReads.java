@@ -6,11 +6,11 @@ import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Finds the methods of a durable class that open no scope because they are {@linkplain Changes read-only}, but that
- * must still consult the other cluster members if the store is a cluster.
+ * Finds the methods of a durable class that open no rollback scope because they are {@linkplain Changes read-only}, but
+ * that must still consult the other cluster members if the store is a cluster.
  */
 public final class PlainReads {
-    /** The methods that always use the local object. */
+    /** The methods that always run on the local object, without consulting the cluster. */
     private static final Set<String> LOCAL =
             Set.of("toString()Ljava/lang/String;", "hashCode()I", "equals(Ljava/lang/Object;)Z", "finalize()V");
 

@@ -344,7 +344,7 @@ public final class Selection {
         }
     }
 
-    /** Whether the method promises durability or atomicity, and so must not run unwoven. */
+    /** Returns whether the method promises durability or atomicity, and so must not run unwoven. */
     private static boolean promisesMore(MethodPlan method) {
         return method.isJournaled() || method.isAtomic();
     }

@@ -167,7 +167,7 @@ final class Accesses {
             return Map.of();
         }
         List<MemberReference> references = named(pool);
-        // Resolving the class's own fields would read its class file again.
+        // Drop references to the class's own fields, because resolving them would read its class file again.
         references.removeIf(each -> each.owner().equals(name) && field(type, each) != null);
         Map<MemberReference, MemberReference> others = others(name, references);
         return others.isEmpty()

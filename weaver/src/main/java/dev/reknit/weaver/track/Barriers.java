@@ -12,8 +12,9 @@ import net.bytebuddy.jar.asm.Type;
  * may yield an untracked object copies that object before the code uses it. No barrier contains a branch, so none needs
  * a stack map frame.
  *
- * <p>An object that the running method has created needs no barrier ({@link Operands}): every scope that is open now
- * was already open when the object was created, so the object is unreachable after any of these scopes rolls back.
+ * <p>An object that the running method has created needs no barrier ({@link Operands}). Every rollback scope that is
+ * open now was already open when the object was created, so the object is unreachable after any of these scopes rolls
+ * back.
  */
 final class Barriers extends Operands {
     /** The additional operand stack slots that a barrier needs: for an array, an index and the undo log. */
@@ -161,8 +162,8 @@ final class Barriers extends Operands {
     }
 
     /**
-     * A declaring class in another nest may be inaccessible, so the barrier is called through the owner that the
-     * instruction names, which inherits the field.
+     * Emits the barrier for a field write. A declaring class in another nest may be inaccessible, so the barrier is
+     * called through the owner that the instruction names, which inherits the field.
      */
     private void store(TrackedClass declaring, String owner, int slots) {
         if (fetchObject(slots)) {

@@ -26,7 +26,7 @@ final class CollectorSites extends ClassVisitor {
 
     private final PlainCreations fields;
 
-    /** The destination of each collector call site in code order, keyed by method. */
+    /** Maps each method to the destinations of its collectors' results, one for each call site in code order. */
     private final Map<String, List<Destination>> sites = new HashMap<>();
 
     private enum Destination {
@@ -64,7 +64,7 @@ final class CollectorSites extends ClassVisitor {
     private final class Finder extends MethodVisitor {
         private final List<Destination> found = new ArrayList<>(0);
 
-        /** The first site of the current statement. */
+        /** The index of the first collector call site in the current statement. */
         private int first;
 
         Finder() {

@@ -16,8 +16,8 @@ final class Creations extends MethodVisitor {
     private static final String COLLECTIONS = "dev/reknit/runtime/state/collections/";
 
     /**
-     * The classes that have a second twin, because since Java 21 they have methods that use types missing from older
-     * versions.
+     * The JDK classes that have two tracked counterparts. The second is for Java 21 and later, where these classes have
+     * methods that use types missing from older versions.
      */
     private static final Set<String> SEQUENCED = Set.of("java/util/LinkedHashMap", "java/util/LinkedHashSet");
 
@@ -53,7 +53,10 @@ final class Creations extends MethodVisitor {
     private final int java;
     private final Construction construction;
 
-    /** For each object that is created but not yet constructed, whether a reference stays on the stack afterwards. */
+    /**
+     * For each object that is allocated but not yet constructed, whether a reference to it stays on the stack after its
+     * constructor call.
+     */
     private final Deque<Boolean> kept = new ArrayDeque<>();
 
     /** Whether the last instruction was a {@code new}. */

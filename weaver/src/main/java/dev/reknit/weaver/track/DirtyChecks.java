@@ -7,20 +7,20 @@ import net.bytebuddy.jar.asm.Type;
 
 /**
  * Inserts a test of an object's mark after each write to one of its fields, so that the object's
- * {@link dev.reknit.runtime.state.Keeper} is notified of writes that no undo log records. Which writes those are
- * depends on the code:
+ * {@link dev.reknit.runtime.state.Keeper} is notified of writes that no undo log records. Which writes go unrecorded
+ * depends on the kind of code:
  *
  * <ul>
- *   <li>The body that runs outside scopes logs nothing.
- *   <li>The body that runs within scopes logs everything except writes to objects that the running method has created,
- *       which may be part of the state by now.
- *   <li>A constructor has one body for both cases. So may a method that writes only copied fields, unless its class is
- *       saved.
+ *   <li>The method body that runs outside rollback scopes logs nothing.
+ *   <li>The method body that runs within scopes logs everything except writes to objects that the running method has
+ *       created, although those objects may already have become part of the state.
+ *   <li>A constructor has one body for both cases. A method that writes only copied fields may also have just one body,
+ *       unless its class is saved.
  * </ul>
  *
- * <p>Arrays and the JDK's mutable objects have no mark. So their holder is notified when code reads one from a field;
- * for an array, only if that code may write to arrays or pass them on. Within scopes, the holder is notified only if no
- * scope is open on its own durable object.
+ * <p>Arrays and the JDK's mutable objects have no mark. Instead, the object that holds them is notified when code reads
+ * such a value from one of its fields; for an array, only if that code may write to arrays or pass them on. Within
+ * scopes, the holder is notified only if no scope is open on the holder's own durable object.
  *
  * <p>A constructor also sets the object's initial mark, and omits the test while the object cannot have escaped. The
  * inserted code has no branch, so it needs no stack map frame.
@@ -153,8 +153,8 @@ final class DirtyChecks extends Operands {
     }
 
     /**
-     * A declaring class in another nest may be inaccessible, so the method is called through the owner that the
-     * instruction names.
+     * Emits a call of a generated static method of the class that declares a field. A declaring class in another nest
+     * may be inaccessible, so the method is called through the owner that the instruction names.
      */
     private void call(TrackedClass declaring, String owner, String name, String parameters) {
         String seen = nest.find(declaring.name()) == null ? owner : declaring.name();

@@ -70,8 +70,8 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
     }
 
     /**
-     * Synthetic fields, such as the outer instance and captured variables, count as private: no source code can name
-     * them.
+     * Returns whether a field is private. Synthetic fields, such as the outer instance and captured variables, count as
+     * private, because no source code can name them.
      */
     static boolean isPrivate(FieldModel field) {
         return (field.access() & (Opcodes.ACC_PRIVATE | Opcodes.ACC_SYNTHETIC)) != 0;

@@ -18,8 +18,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds code that may access a field of a redundant object's proxy, which has no state. The fields are private, so such
- * code is in the nest. Only {@code this} is known to be a replica, in the class and in its inner classes.
+ * Finds code that may access a field on the proxy of a {@code @Redundant} object. The proxy has no state; only the
+ * replicas do. The fields are private, so such code can only be in the same nest. In the class and in its inner
+ * classes, only {@code this} is known to be a replica rather than the proxy.
  */
 public final class FrontFields extends ClassVisitor {
     private final ClassModel redundant;

@@ -115,13 +115,12 @@ final class GeneratedFields {
          */
         private final Set<Type> produced = new HashSet<>();
 
-        /**
-         * {@code declared} holds the local variables that the method has declared; {@code receivers} holds the declared
-         * variables that the current statement reads as objects.
-         */
+        /** The local variables that the method has declared. */
         private final Set<Integer> declared = new HashSet<>();
 
+        /** The declared local variables that the current statement reads as objects. */
         private final Set<Integer> receivers = new HashSet<>();
+
         private boolean isNullCheck;
         private boolean generated;
         private boolean returnsGenerated;

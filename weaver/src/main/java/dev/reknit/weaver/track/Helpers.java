@@ -136,7 +136,10 @@ final class Helpers {
         return body.name().startsWith(Marks.PREFIX) && body.name().endsWith("$" + of.name());
     }
 
-    /** Returns null if the class is, or will be, rewritten; otherwise the reason and the remedy. */
+    /**
+     * Schedules a helper class for rewriting. Returns null if the class is, or will be, rewritten; otherwise returns
+     * the reason why not, with the remedy.
+     */
     private @Nullable String record(String helper, ClassModel durable) {
         byte[] classFile = index.read(helper);
         if (classFile == null || isRewritten(classFile)) {

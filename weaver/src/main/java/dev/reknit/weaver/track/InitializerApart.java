@@ -6,9 +6,9 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Makes a static initializer run outside the scope that happens to trigger it. The initializer runs only once: a
- * rollback would leave its constants empty permanently, and a journaled call would log more in one process than in
- * another.
+ * Makes a static initializer run outside the rollback scope of the call that happens to trigger it. The initializer
+ * runs only once, so a rollback would leave its constants empty permanently, and the same journaled call would log more
+ * in one process than in another.
  *
  * <p>The original code is wrapped in {@code try}/{@code finally}, between {@code UndoLog.beginInitializer()} and
  * {@code UndoLog.endInitializer()}.
@@ -37,7 +37,10 @@ final class InitializerApart extends MethodVisitor {
         super.visitInsn(opcode);
     }
 
-    /** The handler is registered last, so that the code's own handlers take precedence. */
+    /**
+     * Appends the {@code finally} handler. It is registered last, so that the initializer's own handlers take
+     * precedence.
+     */
     @Override
     public void visitMaxs(int maxStack, int maxLocals) {
         Label handler = new Label();

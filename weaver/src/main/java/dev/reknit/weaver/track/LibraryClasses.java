@@ -78,7 +78,8 @@ final class LibraryClasses {
         }
         String origin = scope.location(type.name());
         if (origins.contains(origin)) {
-            // An application jar may bundle libraries.
+            // A class from the application's own jar may still be a library class, because the jar may bundle
+            // libraries.
             return origin.startsWith("jar:") && SerialForms.isDefined(type, index);
         }
         return !needsWeaving(type);

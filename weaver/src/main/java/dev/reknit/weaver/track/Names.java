@@ -78,8 +78,8 @@ final class Names {
     }
 
     /**
-     * Returns whether a woven class implements an interface or its subtype. Classes woven by earlier versions implement
-     * the interface itself.
+     * Returns whether a woven class implements the runtime interface {@code itself} or its subinterface {@code face}.
+     * Classes woven by earlier versions implement {@code itself} directly.
      */
     private static boolean has(ClassModel woven, String itself, String face) {
         return woven.interfaces().contains(face) || woven.interfaces().contains(itself);

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * @param members all classes of the nest, including the host, by internal name
  */
 record NestMembers(String host, Map<String, Member> members) {
-    /** A bound on the members, since a damaged class file may claim any number. */
+    /** The maximum number of nest members to read, since a damaged class file may claim any number. */
     private static final int LIMIT = 2_000;
 
     /** A class of the nest. */
-    @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
+    @SuppressWarnings("ArrayRecordComponent") // the array is only passed on, never compared
     record Member(ClassModel type, byte[] classFile) {}
 
     /** The nest of a class; null if a member is not found or cannot be read. */

@@ -74,8 +74,8 @@ abstract class Operands extends MethodVisitor {
     }
 
     /**
-     * Returns whether the object under construction was {@linkplain #hideSelf hidden}, and only straight-line code that
-     * uses nothing but its fields has followed.
+     * Returns whether the object under construction certainly has not escaped: it was {@linkplain #hideSelf recorded as
+     * hidden}, and the code since then has had no branch and has used only the object's fields.
      */
     final boolean isSelfHidden() {
         return selfHidden;

@@ -17,9 +17,10 @@ import java.util.function.Predicate;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Finds classes that were woven, or left unwoven, too early. That happens in incremental builds, and under the agent
- * when a class is loaded before the durable class that contains it. A woven class cannot be woven again. So a durable
- * class may lack newer classes on its allowlist, or contain classes that were not made saveable.
+ * Finds classes that were woven, or left unwoven, before the weaver knew of all related classes. That happens in
+ * incremental builds, and under the agent when a class is loaded before the durable class that contains it. A woven
+ * class cannot be woven again, so a durable class may lack newer classes on its allowlist, or contain classes that were
+ * not made saveable.
  *
  * @param passed tests, by internal name, whether a weavable class was left unwoven
  * @param unreachable tests whether a class belongs to no library, yet is out of this weaver's reach

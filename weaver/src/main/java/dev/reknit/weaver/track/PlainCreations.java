@@ -140,7 +140,10 @@ final class PlainCreations extends ClassVisitor {
             keySets.computeIfAbsent(key, unknown -> new BitSet()).set(keySet);
         }
 
-        /** Another path may join here, with a frame that names the JDK's class. */
+        /**
+         * Forgets a preceding {@code newKeySet} call, because another code path may join at this label with a stack map
+         * frame that names the JDK's set class.
+         */
         @Override
         public void visitLabel(Label label) {
             isAfterKeySet = false;

@@ -127,7 +127,8 @@ final class ReferenceBridges {
     private Handle bridge(Handle target, Type[] captured, int line, boolean registersView) {
         List<Type> parameters = new ArrayList<>(List.of(Type.getArgumentTypes(target.getDesc())));
         if (target.getTag() != Opcodes.H_INVOKESTATIC && !constructs(target)) {
-            // A captured argument of a static method must have exactly the type of its parameter.
+            // Use the captured receiver's type, because an argument captured for a static method must have exactly the
+            // type of its parameter.
             parameters.add(0, captured.length > 0 ? captured[0] : Type.getObjectType(target.getOwner()));
         }
         Type result = constructs(target) ? Type.getObjectType(target.getOwner()) : Type.getReturnType(target.getDesc());

@@ -25,7 +25,7 @@ public final class Reflection {
     private Reflection() {}
 
     /**
-     * Returns whether such a write is reachable.
+     * Returns whether the methods of a durable class can reach a write by reflection.
      *
      * @param state the binary names of the classes that the state may contain, separated by commas
      */
@@ -43,8 +43,8 @@ public final class Reflection {
     }
 
     /**
-     * Returns the warning for a durable class that can reach such a write. The reflective code may have retained a part
-     * from an earlier call.
+     * Returns the warning for a durable class that can reach a write by reflection. The reflective code may have
+     * retained a part of the state from an earlier call.
      */
     public static Optional<Problem> warning(ClassModel durable, TrackedNest nest) {
         String message = "its methods lead to writes by reflection. Each checkpoint and each commit"

@@ -54,7 +54,7 @@ final class SecureRandoms extends MethodVisitor {
     public void visitTypeInsn(int opcode, String type) {
         justAllocated = opcode == Opcodes.NEW && type.equals(TYPE);
         super.visitTypeInsn(opcode, type);
-        if (opcode == Opcodes.CHECKCAST && type.equals(TYPE)) { // For example, from a ThreadLocal or a Supplier.
+        if (opcode == Opcodes.CHECKCAST && type.equals(TYPE)) { // e.g. a cast of ThreadLocal.get()
             replaceBy("secureRandom");
         }
     }

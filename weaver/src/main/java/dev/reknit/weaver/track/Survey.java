@@ -134,7 +134,10 @@ public final class Survey {
         }
     }
 
-    /** A nest is tracked as a whole, together with the superclasses of its classes. */
+    /**
+     * Follows the whole nest of a class, because a nest is tracked as a whole, together with the superclasses of its
+     * classes.
+     */
     private void followNest(String name, OwnedTypes owned) {
         ClassModel type = index.find(name).orElse(null);
         String host =

@@ -6,9 +6,9 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Writes the barriers that {@link TouchRules} asks for. They have no branch, and need three slots of stack.
+ * Generates the barriers that {@link TouchRules} requires. The barriers have no branch, and need three stack slots.
  *
- * @param log the local variable that has the log; negative if each barrier looks it up
+ * @param log the local variable that holds the undo log; negative if each barrier looks it up
  */
 record TouchBarriers(MethodVisitor code, int log) {
     private static final String OBJECT = "Ljava/lang/Object;";

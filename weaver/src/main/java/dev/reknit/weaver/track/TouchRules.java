@@ -78,7 +78,7 @@ final class TouchRules {
             java/lang/Appendable
             """);
 
-    /** Prefixes of types that hand elements to functions, and do not change them. */
+    /** Name prefixes of types that pass their elements to functions without changing those elements. */
     private static final List<String> PIPES = words("""
             java/util/stream/ java/util/Optional java/util/Iterator java/util/ListIterator
             java/util/concurrent/CompletableFuture
@@ -114,19 +114,21 @@ final class TouchRules {
         NONE,
         WRITING,
         CALLING,
-        /** The argument is passed to code that may have barriers; its class decides at run time. */
+        /**
+         * The argument is passed to code that may or may not have barriers; the class of the called object determines
+         * this at run time.
+         */
         PASSING,
         /** The argument is passed to code without barriers. */
         ESCAPING,
         CALLBACK,
         /** A supplier of the collection that a collector fills. */
         SUPPLYING,
-        /**
-         * This constant and the next two replace the receiver's barrier. They mean, respectively, that the call hands
-         * work to another thread, waits for such work, or does both.
-         */
+        /** The call hands work to another thread. Replaces the receiver's barrier. */
         FORKING,
+        /** The call waits for work on another thread. Replaces the receiver's barrier. */
         JOINING,
+        /** The call hands work to other threads and waits for that work. Replaces the receiver's barrier. */
         PARALLEL
     }
 

@@ -94,7 +94,7 @@ public final class TrackingDecisions {
 
     /** Supplies the weaving plans of classes. Called on the thread that requests a decision. */
     public interface Plans {
-        /** The methods that are checkpointed, or journaled, by an annotation or a rule of their own. */
+        /** Returns the methods that are checkpointed or journaled by a method-level annotation or by a rule. */
         List<MethodModel> checkpointed(ClassModel type, byte[] classFile);
 
         /** Whether objects of a class outlive the process. */
@@ -220,8 +220,8 @@ public final class TrackingDecisions {
             decisions.fail(List.of(type.name()), Severity.ERROR, torn);
             return null;
         }
-        // The agent may decide on a nest, for a nestmate or a subclass, before the class that declares the steps is
-        // loaded.
+        // Register the workflow types of every nest member here, because the agent may decide on a nest, for a nestmate
+        // or a subclass, before the class that declares the steps is loaded.
         for (Member each : kin.members().values()) {
             saving.addRecorded(each.type(), types);
         }
@@ -365,8 +365,8 @@ public final class TrackingDecisions {
     }
 
     /**
-     * Returns whether a superclass is tracked, and fixes that decision for when it is woven. Returns null if that
-     * cannot be known.
+     * Returns whether a superclass is tracked, or null if that cannot be known. The decision is recorded, and is
+     * binding when the superclass is woven later.
      */
     private @Nullable Boolean isTracked(
             String name, String subclass, boolean durable, Plans plans, Set<String> underway) {

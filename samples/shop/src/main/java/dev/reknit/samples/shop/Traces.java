@@ -10,7 +10,7 @@ import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Shows the latest spans of guarded calls, in the place of a collector. */
+/** Shows the latest spans of guarded calls, so that the sample needs no trace collector. */
 @RestController
 class Traces implements SpanExporter {
     private static final int MOST = 50;

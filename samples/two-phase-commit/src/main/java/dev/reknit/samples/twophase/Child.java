@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A JVM with this class path, which exchanges lines with its parent. */
+/** A child JVM that has the same class path as this JVM, and exchanges lines of text with it. */
 final class Child {
     private final Process process;
 

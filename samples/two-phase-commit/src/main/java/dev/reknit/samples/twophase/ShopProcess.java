@@ -100,7 +100,7 @@ public final class ShopProcess {
     private String audit(Resources resources, Stock stock) throws Exception {
         int prepared = resources.recover();
         if (isInDoubt && prepared == 0) {
-            resolved.acquire(); // Reknit finds the outcome in the background.
+            resolved.acquire(); // Reknit resolves the in-doubt commit in the background.
             isInDoubt = false;
         }
         return Audit.format(

@@ -42,7 +42,10 @@ public final class TwoPhaseSample {
         return true;
     }
 
-    /** By default, H2 acknowledges a commit before it has written it. */
+    /**
+     * Returns the URL of an embedded H2 database. The write delay is disabled, because by default H2 acknowledges a
+     * commit before writing it.
+     */
     private static String embedded(Path folder, String name) {
         return "jdbc:h2:" + folder.resolve(name) + ";WRITE_DELAY=0;DB_CLOSE_DELAY=-1";
     }

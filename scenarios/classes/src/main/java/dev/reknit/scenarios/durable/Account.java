@@ -22,7 +22,7 @@ public class Account {
         return cents;
     }
 
-    /** Called by a method that overrides it. */
+    /** Sets the balance to zero. The overriding method in a subclass calls this method. */
     @Journaled
     public void close(String reason) {
         cents = 0;

@@ -383,7 +383,10 @@ class Club {
         return type.cast(Objects.requireNonNull(index.get(type)));
     }
 
-    /** Checkpointed, so that it exposes no object of the state, which the next call would always compare. */
+    /**
+     * Returns a description of the state. The method is checkpointed so that it exposes no object of the state; the
+     * next call would always have to compare an exposed object.
+     */
     @Checkpointed
     String describe() {
         return members.subList(6, 9)

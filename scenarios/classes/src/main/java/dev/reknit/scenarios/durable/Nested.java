@@ -13,7 +13,7 @@ import java.util.UUID;
 public final class Nested {
     private Nested() {}
 
-    /** Adds to the field itself, within a journaled call. */
+    /** Writes the box's private field directly. Called from within a journaled call. */
     private static void addTo(Box box, int more) {
         box.count += more;
     }

@@ -92,7 +92,7 @@ public class Orders {
         }
     }
 
-    /** Not journaled: durable with the next checkpoint. */
+    /** Adds to the sum. The change is not journaled, so it becomes durable with the next checkpoint. */
     public void count(long more) {
         sum += more;
         asked++;

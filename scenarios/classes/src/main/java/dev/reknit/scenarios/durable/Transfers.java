@@ -2,7 +2,7 @@ package dev.reknit.scenarios.durable;
 
 import dev.reknit.Atomic;
 
-/** Changes two accounts together, or none. */
+/** Transfers money atomically: either both accounts change or neither does. */
 public final class Transfers {
     private Transfers() {}
 

@@ -27,7 +27,7 @@ public abstract class Source<T> {
         }
     }
 
-    /** Keeps a type parameter of its own. */
+    /** A subclass that is itself generic. */
     public static class Doubles<N extends Number & Comparable<N>> extends Source<N> {
         @Override
         @Retry(maxRetries = 2, jitter = 0)

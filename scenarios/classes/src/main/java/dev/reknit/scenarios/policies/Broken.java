@@ -39,7 +39,7 @@ public class Broken {
         return script.attempt();
     }
 
-    /** The key takes two slots of the stack, and is boxed. */
+    /** Uses a {@code long} as the breaker's key, which takes two stack slots and has to be boxed. */
     @CircuitBreaker(requestVolumeThreshold = 1, scope = BreakerScope.KEY)
     public static int ofNumber(Script script, @Key long shard) {
         return script.attempt();

@@ -110,7 +110,7 @@ public final class Ledger {
         return state.toString();
     }
 
-    /** The entries that each attempt found. */
+    /** Returns the entries that existed at the start of each attempt. */
     public List<List<String>> found() {
         return found;
     }

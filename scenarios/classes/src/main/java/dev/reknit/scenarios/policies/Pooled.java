@@ -6,7 +6,7 @@ import dev.reknit.Strategy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Fields of every strategy over the same instances. */
+/** Redundant fields, one for each strategy, that share the same pool members. */
 public final class Pooled {
     /** The interface of the pool's members. */
     public interface Node {
@@ -49,7 +49,7 @@ public final class Pooled {
         return result >= 0;
     }
 
-    /** Returns the pool with a strategy. The one for {@link Strategy#FAILOVER} also tests results. */
+    /** Returns the pool that uses the given strategy. The pool for {@link Strategy#FAILOVER} also tests results. */
     public Node node(Strategy strategy) {
         return switch (strategy) {
             case LEAST_LOADED -> leastLoaded;

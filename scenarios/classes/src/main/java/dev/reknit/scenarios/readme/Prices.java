@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Prices from services that fail, and the last ones known. */
+/** Fetches prices from unreliable services, and falls back on the last known prices. */
 public class Prices {
     private final List<PriceService> mirrors;
 

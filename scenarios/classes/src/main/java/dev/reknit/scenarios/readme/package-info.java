@@ -1,6 +1,6 @@
 /**
- * Small classes as applications have them, with several policies each. Start reading at {@link
- * dev.reknit.scenarios.readme.Prices}.
+ * Small classes that are typical of applications, with several policies each. Start reading at
+ * {@link dev.reknit.scenarios.readme.Prices}.
  */
 @NullMarked
 package dev.reknit.scenarios.readme;

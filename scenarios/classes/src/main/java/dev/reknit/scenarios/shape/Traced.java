@@ -3,7 +3,9 @@ package dev.reknit.scenarios.shape;
 import dev.reknit.Checkpointed;
 import dev.reknit.Retry;
 
-/** Fails at lines that a test knows: adding a line above them means changing StackTraceTest. */
+/**
+ * Methods that throw at line numbers that StackTraceTest asserts. Adding a line above them requires updating that test.
+ */
 public final class Traced {
     private static int calls;
 

@@ -23,14 +23,14 @@ final class Installation {
     /**
      * Returns the folder with PostgreSQL's programs.
      *
-     * @throws IOException if there is none; the message has the remedy
+     * @throws IOException if PostgreSQL is missing and cannot be installed; the message explains how to fix this
      */
     static Path programs() throws IOException, InterruptedException {
         Optional<Path> installed = Stream.concat(onPath(), ofDebian())
                 .filter(Installation::hasPrograms)
                 .findFirst();
         Path folder = installed.isPresent() ? installed.get() : fromCondaForge("postgresql", "initdb");
-        // The PATH may have links to only some of the programs.
+        // Resolve symbolic links, because the PATH may have links to only some of the programs.
         return Objects.requireNonNull(folder.resolve("postgres").toRealPath().getParent());
     }
 

@@ -44,7 +44,7 @@ final class ServerProcess implements AutoCloseable {
         return port;
     }
 
-    /** Runs a tool to its end. */
+    /** Runs a command, and waits until it exits. */
     void run(List<String> command) throws IOException, InterruptedException {
         Process tool = launch(command);
         tool.getOutputStream().close();

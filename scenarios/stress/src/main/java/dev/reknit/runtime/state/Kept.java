@@ -1,6 +1,9 @@
 package dev.reknit.runtime.state;
 
-/** A hand-written equivalent of a woven object, with one field and a mark. All instances share one keeper. */
+/**
+ * A hand-written equivalent of a woven object, with one data field and the mark that change tracking uses. All
+ * instances share one {@code Keeper}.
+ */
 public class Kept implements Marked {
     static final Keeper KEEPER = new Keeper() {
         @Override
