@@ -37,8 +37,8 @@ import java.time.temporal.ChronoUnit;
 public @interface Atomic {
 
     /**
-     * How long the call waits for the lock of one object, in {@link #lockTimeoutUnit()}; 1 or more. Calls outside of atomic methods wait as long for
-     * an object that this call holds.
+     * How long the call waits for the lock of one object, in {@link #lockTimeoutUnit()}; 1 or more. The same timeout
+     * applies to calls outside of atomic methods that wait for an object that this call has locked.
      */
     @InUnit("lockTimeoutUnit")
     long lockTimeout() default 10;

@@ -53,8 +53,8 @@ public interface Classifier {
     }
 
     /**
-     * Returns the resource that a result holds and that no other attempt can return, such as a response body. If the
-     * result is discarded, the resource is closed before the next retry.
+     * Returns the resource that a result holds, such as a response body. The resource must belong to this result alone,
+     * so that no other attempt can return it. If the result is discarded, the resource is closed before the next retry.
      *
      * @return null for none
      */

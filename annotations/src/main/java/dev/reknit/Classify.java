@@ -56,8 +56,8 @@ public @interface Classify {
     boolean connectsOnce() default false;
 
     /**
-     * The longest delay that a classifier may ask for, as by {@code Retry-After}, in {@link #maxRetryAfterUnit()}; 0 or
-     * more. A longer one ends the retries.
+     * The longest delay that a classifier may request, for example from a {@code Retry-After} header, in
+     * {@link #maxRetryAfterUnit()}; 0 or more. If a longer delay is requested, the call is not retried.
      */
     @InUnit("maxRetryAfterUnit")
     long maxRetryAfter() default 60_000;

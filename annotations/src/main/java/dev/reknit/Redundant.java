@@ -155,9 +155,9 @@ public @interface Redundant {
     int maxEjectedPercent() default 50;
 
     /**
-     * On a field: the panic threshold, in percent from 0 to 100. While a smaller share of the instances is in service,
-     * ejected ones receive calls too, so that the rest are not overloaded. With the default of 0, they receive calls
-     * only when no other is left.
+     * On a field: the panic threshold, in percent from 0 to 100. While the share of instances in service is below this
+     * threshold, ejected instances receive calls too, so that the others are not overloaded. With the default of 0,
+     * ejected instances receive calls only when no other instance is left.
      */
     int panicPercent() default 0;
 
@@ -179,7 +179,10 @@ public @interface Redundant {
     @InUnit("ejectionTimeUnit")
     long outlierInterval() default 10_000;
 
-    /** On a field: the minimum number of calls in that interval for an instance's success rate to count; 1 or more. */
+    /**
+     * On a field: the minimum number of calls per {@code outlierInterval} for an instance's success rate to count; 1 or
+     * more.
+     */
     int outlierCalls() default 100;
 
     /**

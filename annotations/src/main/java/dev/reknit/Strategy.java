@@ -16,11 +16,12 @@ public enum Strategy {
     LEAST_LOADED,
 
     /**
-     * The instance with the lowest recent latency. If it takes longer than {@link Redundant#delay()}, the call is
-     * hedged on another. The first good answer wins, and the other call is cancelled. For idempotent methods.
+     * Selects the instance with the lowest recent latency. If it takes longer than {@link Redundant#delay()}, the call
+     * is also sent to another instance. The first good answer wins, and the other call is cancelled. Intended for
+     * idempotent methods.
      */
     FASTEST,
 
-    /** All instances at once; the caller gets the majority's answer. An instance that disagrees is ejected. */
+    /** Calls all instances at once; the caller gets the majority's answer. An instance that disagrees is ejected. */
     VOTE
 }

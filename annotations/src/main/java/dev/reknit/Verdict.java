@@ -35,7 +35,7 @@ public record Verdict(boolean failure, Repeat repeat, Duration delay) {
          * usually not idempotent, such as a POST.
          */
         IF_DECLARED_IDEMPOTENT,
-        /** Only if the call is {@linkplain Idempotent idempotent}, by its declaration or by default. */
+        /** The call is repeated only if it is {@linkplain Idempotent idempotent}, by its declaration or by default. */
         IF_IDEMPOTENT,
         /** The call can always be repeated, because it had no effect. */
         ALWAYS

@@ -112,7 +112,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return ownership.mayBeMade(name, known);
     }
 
-    /** Records that a class is loaded unchanged. */
+    /** Records that a class is loaded without being woven. */
     void letPass(String name) {
         ownership.letPass(name);
     }
@@ -193,7 +193,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         wovenAtLoad.add(name);
     }
 
-    /** Whether a class got new members when it was loaded. */
+    /** Returns whether a class got new members when it was loaded. */
     boolean isWovenAtLoad(String name) {
         return wovenAtLoad.contains(name);
     }

@@ -87,7 +87,10 @@ final class ClassScan {
         }
     }
 
-    /** Returns the parent of the main class's package, but at least two levels, with a slash at the end. */
+    /**
+     * Returns the parent of the main class's package, with a slash at the end. If the parent has fewer than two levels,
+     * returns the main class's own package instead.
+     */
     static String applicationPackageOf(String mainClass) {
         String own = mainClass.substring(0, mainClass.lastIndexOf('/') + 1);
         String parent = own.substring(0, own.lastIndexOf('/', own.length() - 2) + 1);

@@ -35,7 +35,7 @@ record Options(
     private static final String ALLOWED = "log, include, exclude, rules, tracking, report, scan";
     private static final String PROPERTY = "reknit.agent.";
 
-    // Uses plain loops, because the first use of a stream or lambda slows down start-up.
+    // Parses the options. Uses plain loops, because the first use of a stream or lambda slows down start-up.
     static Options parse(@Nullable String arguments, Properties properties) {
         Builder options = new Builder();
         for (String key : new TreeSet<>(properties.stringPropertyNames())) {
@@ -69,7 +69,10 @@ record Options(
         return (include.isEmpty() || fitsAny(include, name)) && !excluded;
     }
 
-    /** Tests every pattern, so that each one that matches is recorded as used. */
+    /**
+     * Returns whether any pattern matches a name. Tests every pattern, so that each matching pattern is recorded as
+     * used.
+     */
     private static boolean fitsAny(List<ClassNamePattern> patterns, String name) {
         boolean fits = false;
         for (ClassNamePattern each : patterns) {

@@ -122,7 +122,7 @@ final class Outcome {
         }
     }
 
-    /** Starts collecting a line for each class. */
+    /** Starts collecting the result of weaving each class as lines of text, for the command that attaches the agent. */
     synchronized void collectLines() {
         lines = new ArrayList<>();
     }

@@ -35,7 +35,10 @@ final class Place {
         this.jar = jar;
     }
 
-    /** Opens a location. The result is empty if that is neither a folder nor a jar in the file system. */
+    /**
+     * Opens a location. The returned place has no classes if the location is neither a folder nor a jar in the file
+     * system.
+     */
     static Place at(URL location) {
         if (!location.getProtocol().equals("file")) {
             return NOWHERE;
@@ -139,7 +142,7 @@ final class Place {
         }
     }
 
-    /** The class file of an internal name; null if it is not here. */
+    /** Returns the class file with the given internal name, or null if this jar or folder does not contain it. */
     byte @Nullable [] read(String name) {
         try {
             if (folder != null) {

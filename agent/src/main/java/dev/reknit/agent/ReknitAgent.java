@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point of the agent, at start-up or when it is attached. It chooses the class loader for the rest of Reknit,
- * called the <i>home</i>, and starts the agent there. No other class of Reknit is loaded before.
+ * called the <i>home</i>, and starts the agent there. No other class of Reknit is loaded before the home is chosen.
  *
- * <p>The home is the bootstrap loader, to which every class loader delegates. That is impossible if the system class
- * loader already has its own classes of Reknit: in a named module, or loaded before attaching. Two copies of an
- * annotation would be different types, so the home is then the system class loader, to which the JVM has added this
- * jar.
+ * <p>The home is normally the bootstrap loader, to which every class loader delegates. The bootstrap loader cannot be
+ * used if the system class loader already has its own classes of Reknit, either in a named module or loaded before
+ * attaching, because two copies of an annotation would be different types. The home is then the system class loader, to
+ * which the JVM has added this jar.
  */
 public final class ReknitAgent {
     private static boolean started;

@@ -19,7 +19,7 @@ public abstract class ManySitesBenchmark extends SiteBenchmark {
         sites = Sites.distinct(SITES, policy, by, Work.steady());
     }
 
-    /** Unrolled, because a loop would have a single call site for all methods. */
+    /** Calls each method once. The calls are unrolled, because a loop would have a single call site for all methods. */
     @Benchmark
     @OperationsPerInvocation(SITES)
     public void succeeds(Blackhole results) {

@@ -55,7 +55,9 @@ final class PoolPeers {
                 retried.get(attempt -> stores.get(attempt.getAttemptCount()).get(key));
     }
 
-    /** A second call after 100 ms; the first answer wins, and the other call is cancelled. */
+    /**
+     * Returns a store that starts a second call after 100 ms. The first answer wins, and the other call is cancelled.
+     */
     Store hedged(List<Store> stores) {
         timer.setRemoveOnCancelPolicy(true);
         FailsafeExecutor<Long> detached = Failsafe.<Long>none().with(threads);

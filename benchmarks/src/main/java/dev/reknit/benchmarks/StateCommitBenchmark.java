@@ -4,7 +4,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
-/** A call that puts changed entries into a large map, and returns: checkpoint, changes, commit. */
+/** Measures a successful call that changes entries of a large map, including its checkpoint and its commit. */
 public class StateCommitBenchmark extends StateMapBenchmark {
     @Param({"Plain", "ByHand", "Reknit", "Kryo", "Fory", "JavaSerialization", "Narayana", "Vavr"})
     public String by = "";

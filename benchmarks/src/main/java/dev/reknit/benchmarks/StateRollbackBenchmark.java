@@ -4,7 +4,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
-/** A call that puts changed entries into a large map, and fails: checkpoint, changes, rollback. */
+/** Measures a failing call that changes entries of a large map, including its checkpoint and its rollback. */
 public class StateRollbackBenchmark extends StateMapBenchmark {
     @Param({"Plain", "ByHand", "Reknit", "ReknitQuiet", "Kryo", "Fory", "JavaSerialization", "Narayana", "Vavr"})
     public String by = "";

@@ -29,7 +29,7 @@ public abstract class StoreBenchmark {
 
     protected final byte[] record = new byte[RECORD_BYTES];
 
-    /** Set before {@link #open}. */
+    /** The scratch folder; set before {@link #open} is called. */
     @SuppressWarnings("NullAway.Init")
     protected Path folder;
 

@@ -27,7 +27,7 @@ public class StoreEncodeBenchmark {
     @Param({"ByHand", "Reknit", "Fory", "Kryo", "JavaSerialization"})
     public String by = "";
 
-    /** Not final, so that the JIT compiler cannot fold them. */
+    /** An argument of the call. The argument fields are not final, so that the JIT compiler cannot fold them. */
     private String receiver = "receiver 12345";
 
     private long id = 1L << 40;

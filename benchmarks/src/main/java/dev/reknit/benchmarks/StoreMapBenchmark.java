@@ -9,7 +9,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 
 /** Measures writing a map to a file and reading it back. */
 public abstract class StoreMapBenchmark extends StoreBenchmark {
-    /** Set by {@link #fill}, like the next field. */
+    /** The archive under test; set by {@link #fill}, which also creates the map. */
     @SuppressWarnings("NullAway.Init")
     private Archive archive;
 

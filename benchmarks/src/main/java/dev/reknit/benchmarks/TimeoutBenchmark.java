@@ -6,7 +6,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
-/** A call that ends long before its time is up. */
+/** Measures a call that returns long before its timeout. */
 public class TimeoutBenchmark extends SiteBenchmark {
     @Param({"Plain", "ByHand", "Reknit", "Resilience4j", "Failsafe", "SmallRye"})
     public String by = "";

@@ -89,7 +89,10 @@ public final class Encoding {
         }
     }
 
-    /** Returns the characters that every decoding preserves. */
+    /**
+     * Returns a text without its non-ASCII characters and question marks, which leaves the characters that every
+     * decoding preserves.
+     */
     private static String ascii(String text) {
         return text.replaceAll("[^\\x00-\\x7f]|\\?", "");
     }

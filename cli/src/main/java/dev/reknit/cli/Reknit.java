@@ -103,7 +103,10 @@ import picocli.CommandLine.ScopeType;
             "3:failed: no such store or object, a wrong key, or damage"
         })
 public final class Reknit {
-    /** A large stack, because saved linked lists may be very long, and are traversed recursively. */
+    /**
+     * The stack size of the command's thread. It is large because saved linked lists may be very long, and are
+     * traversed recursively.
+     */
     private static final long STACK_BYTES = 1L << 30;
 
     @Mixin

@@ -17,7 +17,10 @@ public final class ConsoleServer implements AutoCloseable {
     private static final String API = "api/";
     private static final int THREADS = 16;
 
-    /** Stored states may be long linked lists, which are read recursively. */
+    /**
+     * The stack size of the request threads. It is large because stored states may be long linked lists, which are read
+     * recursively.
+     */
     private static final long STACK_BYTES = 256L << 20;
 
     /**

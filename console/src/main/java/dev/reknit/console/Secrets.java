@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Secrets {
-    /** Replaces a secret. */
+    /** The text that is shown in place of a secret. */
     public static final String MASK = "***";
 
     private static final int MAX_LENGTH = 2_000;
@@ -26,7 +26,10 @@ public final class Secrets {
     /** Matches a URL, which ends at white space or at the end of the JSON string that contains it. */
     private static final Pattern URL = Pattern.compile("(?i)(?:(?:https?)?://|jdbc:)\\S+?(?=\\\\*[\"'][,}\\]]|\\s|$)");
 
-    /** The value of these headers has several words, and extends to the end of the line. */
+    /**
+     * Matches an authorization or cookie header. Its value may have several words, and so extends to the end of the
+     * line.
+     */
     private static final Pattern HEADER =
             Pattern.compile("(?i)((?:authorization|cookies?)\\h*+[=:]\\h*+)(?!Basic |Bearer |[\"'\\[]).+");
 

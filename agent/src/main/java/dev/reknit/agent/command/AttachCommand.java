@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code attach PID}: brings the agent into a running JVM. */
+/** The command {@code attach PID}, which loads the agent into a running JVM. */
 @Command(
         name = "attach",
         description = {

@@ -7,7 +7,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 
-/** {@code java -jar reknit-agent.jar}. */
+/** The entry point of {@code java -jar reknit-agent.jar}. */
 @Command(
         name = "reknit-agent",
         description = {

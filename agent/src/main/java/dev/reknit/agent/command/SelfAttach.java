@@ -24,8 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Attaches the agent to its own JVM if the application has unwoven classes. The starter and the testkit call it by
- * name when the agent is on the class path. A JVM cannot attach to itself, so a child runs {@code attach}.
+ * Attaches the agent to its own JVM if the application has unwoven classes. The starter and the testkit load this class
+ * by name when the agent is on the class path. A JVM cannot attach to itself, so a child process runs the
+ * {@code attach} command.
  */
 public final class SelfAttach implements Consumer<List<Path>> {
     private static final long TIMEOUT_SECONDS = 120;

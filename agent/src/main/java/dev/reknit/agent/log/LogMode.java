@@ -2,9 +2,9 @@ package dev.reknit.agent.log;
 
 /** Where events go. */
 public enum LogMode {
-    /** To the application's log. */
+    /** Events go to the application's log. */
     ON,
-    /** To the application's log, and all of them to the error stream. */
+    /** Events go to the application's log, and every event is also written to the error stream. */
     DEBUG,
     /** The agent adds no log. */
     OFF

@@ -161,7 +161,7 @@ public final class SharedStoreBenchmark {
         return all;
     }
 
-    /** Returns the requests per second. */
+    /** Runs one turn of a contender, and returns the requests per second. */
     private static double turn(Contender contender, List<Instance> instances) {
         long began = System.nanoTime();
         List<CompletableFuture<Long>> threads = IntStream.range(0, contender.threads)

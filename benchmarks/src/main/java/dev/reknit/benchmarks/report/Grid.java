@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A table with a row for each case and a column for each contender. The columns of the given limits come first, then
- * Reknit's, then those of other libraries.
+ * A table with a row for each case and a column for each contender. The baseline columns that are named in the
+ * constructor come first, then Reknit's, then those of other libraries.
  */
 final class Grid {
     private final Map<String, Map<String, String>> rows = new LinkedHashMap<>();
@@ -20,7 +20,7 @@ final class Grid {
         this.limits = List.of(limits);
     }
 
-    /** Adds a figure, unless there is one already. */
+    /** Sets the text of a cell, unless the cell already has a text. */
     void put(String row, String column, String cell) {
         columns.add(column);
         rows.computeIfAbsent(row, any -> new LinkedHashMap<>()).putIfAbsent(column, cell);

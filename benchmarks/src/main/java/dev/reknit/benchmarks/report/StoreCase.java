@@ -37,7 +37,7 @@ record StoreCase(String benchmark, String method, int threads, int entries) {
             .thenComparing(StoreCase::threads)
             .thenComparing(StoreCase::entries);
 
-    /** The size that the table shows. */
+    /** The number of entries of the cases that the table shows. Other sizes appear only in plots. */
     private static final int MILLION = 1_000_000;
 
     static boolean isOne(JsonNode result) {

@@ -96,7 +96,7 @@ public final class BulkheadSites {
         }
     }
 
-    /** Behind a proxy; see {@link Sites}. */
+    /** Spring's bulkhead, which is called through a proxy; see {@link Sites}. */
     public static class Spring extends Site {
         public Spring(Work work) {
             super(work);

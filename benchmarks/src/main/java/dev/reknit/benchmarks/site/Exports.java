@@ -48,7 +48,10 @@ public final class Exports {
         return Environment.system().metrics().subscribe(new Bridge());
     }
 
-    /** Counters are read on demand. Durations are recorded one by one, since Micrometer builds its own histograms. */
+    /**
+     * Passes Reknit's meters to Micrometer. Counters are read on demand. Durations are recorded one by one, since
+     * Micrometer builds its own histograms.
+     */
     private static final class Bridge implements MeterListener {
         private final Map<Meter, Timer> timers = new ConcurrentHashMap<>();
 

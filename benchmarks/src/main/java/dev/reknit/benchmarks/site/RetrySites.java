@@ -107,7 +107,7 @@ public final class RetrySites {
         }
     }
 
-    /** Behind a proxy; see {@link Sites}. */
+    /** Spring's retry, which is called through a proxy; see {@link Sites}. */
     public static class Spring extends Site {
         public Spring(Work work) {
             super(work);

@@ -44,7 +44,7 @@ public final class Sites {
         return constructors;
     }
 
-    /** Calls a constructor of {@link #fresh}. */
+    /** Creates a site with a constructor that {@link #fresh} has returned. */
     public static Site create(Constructor<? extends Site> constructor, Work work) {
         try {
             return constructor.newInstance(work);

@@ -7,7 +7,7 @@ public interface Ledger extends AutoCloseable {
     /** Changes one account. */
     void deposit(long cents);
 
-    /** Changes both, or none. */
+    /** Changes both accounts atomically. */
     void transfer(long cents);
 
     @Override

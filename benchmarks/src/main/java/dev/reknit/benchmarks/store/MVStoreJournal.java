@@ -8,8 +8,9 @@ import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 
 /**
- * A journal in H2's MVStore, keyed by sequence number. {@code commit()} writes without an fsync, so {@code sync()}
- * follows; otherwise a background thread of the store commits once a second.
+ * A journal in H2's MVStore, keyed by sequence number. In synchronous mode, each append calls {@code commit()}, which
+ * writes without an fsync, and then {@code sync()}. In asynchronous mode, a background thread of the store commits once
+ * a second.
  */
 final class MVStoreJournal implements Journal {
     private final MVStore store;

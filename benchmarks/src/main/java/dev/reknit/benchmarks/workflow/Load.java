@@ -21,7 +21,10 @@ final class Load {
         this.callers = callers;
     }
 
-    /** Keeps some threads busy, each with at least one run, and returns the runs per second. */
+    /**
+     * Executes runs on the given number of threads for a duration, at least one run per thread, and returns the runs
+     * per second.
+     */
     double turn(int threads, Duration duration) throws InterruptedException, ExecutionException {
         int before = runs();
         long start = System.nanoTime();

@@ -43,7 +43,7 @@ final class ConsoleObject {
     private final Holdings holdings;
     private final StoredObject object;
 
-    /** The state that is being explored, by the parameters that select it. */
+    /** The cached state that is being explored, keyed by the request parameters that select it. */
     private final Map<List<String>, ObjectState> cached = new HashMap<>();
 
     ConsoleObject(Store store, Holdings holdings, StoredObject object) {

@@ -16,7 +16,10 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Collects everything that is wrong now, for the overview. The limits are those of the Prometheus alert rules. */
+/**
+ * Collects the current errors and warnings for the overview page. The thresholds are the same as in the Prometheus
+ * alert rules.
+ */
 final class ConsoleProblems {
     static final Duration OLD_BACKUP = Duration.ofHours(26);
     private static final Duration SHIPPING_LAG = Duration.ofMinutes(1);

@@ -47,7 +47,10 @@ final class ConsoleRates {
         }
     }
 
-    /** The empty name stands for all methods together. */
+    /**
+     * The offset of each method's series within a sample, by method name. The empty name stands for all methods
+     * together.
+     */
     private final Map<String, Integer> offsets = new HashMap<>(Map.of("", 0));
 
     private final Deque<Sample> samples = new ArrayDeque<>();

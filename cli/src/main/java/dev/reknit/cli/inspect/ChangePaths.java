@@ -31,7 +31,7 @@ final class ChangePaths {
     private final State state;
     private final long root;
 
-    /** For each object, one place that refers to it. The next field is the inverse mapping. */
+    /** For each object number, one place that refers to the object. {@code occupants} is the inverse mapping. */
     private final Map<Long, Place> places = new HashMap<>();
 
     private final Map<Place, Long> occupants = new HashMap<>();

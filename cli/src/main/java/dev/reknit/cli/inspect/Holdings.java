@@ -226,7 +226,10 @@ public final class Holdings {
         return Objects.requireNonNullElseGet(named(number), () -> new Identity("object " + number, null));
     }
 
-    /** Returns the object with a number in the journal; null if no remaining record names it. */
+    /**
+     * Returns the identity of the object that has the given number in the journal; null if no remaining record names
+     * the object.
+     */
     @Nullable
     public Identity named(long number) {
         if (!names.containsKey(number) && !hasPackedNames && !packs().all().isEmpty()) {

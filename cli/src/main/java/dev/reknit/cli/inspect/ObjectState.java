@@ -74,7 +74,7 @@ public record ObjectState(
                 stored.pendingCommands());
     }
 
-    /** Explains why there is no state. */
+    /** Returns a message that explains why an object has no state at the given moment. */
     public static String absence(StoredState stored, PointInTime moment) {
         String object = Texts.object(stored.identity());
         boolean newest = moment.equals(PointInTime.NEWEST);

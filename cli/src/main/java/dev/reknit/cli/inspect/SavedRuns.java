@@ -204,7 +204,10 @@ public final class SavedRuns implements RunReader {
             return Long.parseLong(text(name));
         }
 
-        /** An earlier release may have saved the object without the field. */
+        /**
+         * Returns whether a collection field exists and is not empty. An earlier release may have saved the object
+         * without the field.
+         */
         boolean hasElements(String name) {
             return ((StateNode.Fields) state.resolved(object)).fields().containsKey(name)
                     && !((StateNode.Elements) get(name)).elements().isEmpty();

@@ -39,7 +39,8 @@ public record StrandedCalls(long reach, long calls, List<Long> checkpoints) {
                 shown.accept(event);
             }
         }));
-        // An acknowledged checkpoint is followed by a record after its position.
+        // An acknowledged checkpoint is followed by a journal record after its position, so no checkpoint is stranded
+        // unless the journal extends beyond the standby's reach.
         List<Long> checkpoints = store.snapshots().stream()
                 .filter(each -> each.position() >= reach && store.durable() > reach)
                 .map(Snapshot::number)

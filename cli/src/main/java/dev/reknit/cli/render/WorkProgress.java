@@ -59,7 +59,7 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
         out.flush();
     }
 
-    /** The remaining time is shown only if the expected total exceeds the finished bytes. */
+    /** Formats the progress. The remaining time is shown only if the expected total exceeds the finished bytes. */
     private static String text(BackupProgress progress, long elapsed) {
         String done = Texts.size(progress.bytes());
         if (progress.expected() <= progress.bytes() || progress.bytes() == 0) {

@@ -235,8 +235,8 @@ final class RepairAttempt {
             if (!isPlaceholder
                     && Repair.hasSameSnapshot(folder, each.files(), name)
                     && isExpected(owner, viewOf(each.files(), name), index)) {
-                // If the store still has the snapshot's header, that header has been compared with the header in the
-                // copy.
+                // Report the copy as uncertain only if the store has lost the snapshot's header. Otherwise that header
+                // has been compared with the header in the copy.
                 if (index.store().snapshots().stream()
                         .noneMatch(own -> Snapshot.file(own.number()).equals(name))) {
                     reportIfUncertain(each, owner == null ? name : name + " of " + Texts.object(owner));
@@ -260,7 +260,10 @@ final class RepairAttempt {
         return StoreView.of(alone, RepositoryArguments.orNone(keys));
     }
 
-    /** The number of a deleted snapshot may be used again, so a copy's file has to match the journal's record of it. */
+    /**
+     * Returns whether a snapshot in a copy is the snapshot that the store's journal expects. The file name is not
+     * sufficient, because the number of a deleted snapshot may be used again.
+     */
     private static boolean isExpected(@Nullable Identity owner, StoreView alone, StoreIndex index) {
         Snapshot snapshot = alone.snapshots().get(0);
         if (owner == null) {

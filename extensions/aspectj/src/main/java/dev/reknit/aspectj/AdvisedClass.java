@@ -19,7 +19,8 @@ final class AdvisedClass {
     private boolean reported;
 
     /**
-     * An element is null until its method is first called. Not volatile: a stale read only falls back to {@code link}.
+     * The advised methods by join point ID. An element is null until its method is first called. The field need not be
+     * volatile, because a stale read only causes a call of {@code link}.
      */
     private @Nullable AdvisedMethod[] methods = {};
 

@@ -75,7 +75,7 @@ final class AdvisedMethod {
                 }
             }
         } catch (LinkageError unreadable) {
-            // Treated as if the method did not exist.
+            // Reflection has failed, so the method is treated as if it did not exist.
         }
         return null;
     }

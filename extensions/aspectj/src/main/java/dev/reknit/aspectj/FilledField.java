@@ -27,7 +27,7 @@ final class FilledField {
     private final RedundantField redundant;
     private final Site site;
 
-    /** Null once initialization has failed. */
+    /** The reflected field; null once its initialization has failed. */
     private volatile @Nullable Field field;
 
     private FilledField(Class<?> owner, String name) {
@@ -70,7 +70,7 @@ final class FilledField {
         }
     }
 
-    /** One thread at a time, so that all of them see the same instance. */
+    /** Initializes the field if it is still null. Synchronized, so that all threads see the same instance. */
     private synchronized void fill(Field target, @Nullable Object owner) throws IllegalAccessException {
         if (target.get(owner) == null) {
             target.set(owner, redundant.instance(owner));

@@ -93,7 +93,8 @@ final class ClusterStore implements ReplicatedStore {
     private final @Nullable BackupSchedule backups;
 
     /**
-     * At exit, the member gives up its leadership but keeps running, since other shutdown hooks may call its objects.
+     * The hook that gives up this member's leadership at exit. The member keeps running, since other shutdown hooks may
+     * call its objects.
      */
     private volatile @Nullable ExitHook exitHook;
 

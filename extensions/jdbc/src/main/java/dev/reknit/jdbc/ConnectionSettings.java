@@ -38,7 +38,7 @@ record ConnectionSettings(
                 "reknit.store." + store.name() + ".", word -> store.text(word, ""), store.loader());
     }
 
-    /** Returns the names of these properties and of some others. */
+    /** Returns the names of the connection properties, together with the given other names. */
     static Set<String> wordsWith(String... others) {
         Set<String> words = new HashSet<>(List.of(URL, USER, PASSWORD, DRIVER, DATA_SOURCE));
         words.addAll(List.of(others));

@@ -32,7 +32,10 @@ public final class Connections implements AutoCloseable {
     /** The limit of held connections if the size of the pool is unknown. */
     private static final int MAX_HELD_OF_POOL = 4;
 
-    /** Bounds the threads that are stuck in a driver or pool. */
+    /**
+     * The maximum number of unfinished requests for a connection, which bounds the threads that can be stuck in a
+     * driver or pool.
+     */
     private static final int MAX_REQUESTS = 64;
 
     private static final long OVERFLOW_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -43,7 +46,7 @@ public final class Connections implements AutoCloseable {
     private final boolean plain;
     private final Semaphore holders;
 
-    /** Fair, so that a busy journal cannot starve lease renewals. Guards all fields below. */
+    /** The lock that guards all fields below. It is fair, so that a busy journal cannot starve lease renewals. */
     private final ReentrantLock lock = new ReentrantLock(true);
 
     private final Condition changed = lock.newCondition();
@@ -277,7 +280,7 @@ public final class Connections implements AutoCloseable {
         }
     }
 
-    /** Adds a user, who has to {@link #close} this too. */
+    /** Registers an additional user of these connections. Each user has to call {@link #close}. */
     public Connections retain() {
         lock.lock();
         try {

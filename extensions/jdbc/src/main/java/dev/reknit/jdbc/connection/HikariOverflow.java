@@ -101,7 +101,10 @@ public final class HikariOverflow {
         var unused = borrowed.thenAccept(Connections::drop);
     }
 
-    /** Returns false while the pool is starting, or cannot reach its database. */
+    /**
+     * Returns whether all connections of a pool are in use. Returns false while the pool is starting, or cannot reach
+     * its database.
+     */
     private static boolean isExhausted(DataSource pool) {
         try {
             Method bean = pool.getClass().getMethod("getHikariPoolMXBean");

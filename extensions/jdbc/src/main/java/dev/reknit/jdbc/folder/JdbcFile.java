@@ -121,7 +121,7 @@ public final class JdbcFile implements DataFile {
         return size;
     }
 
-    /** There is nothing to close. */
+    /** Does nothing, because a file holds no resources. */
     @Override
     public void close() {}
 }

@@ -117,7 +117,10 @@ public final class JdbcFolderView extends ReadFolder {
             this.row = row;
         }
 
-        /** A deleted file reads as zeros. */
+        /**
+         * Reads from the file. Afterwards checks that the file still exists, because a deleted file would read as
+         * zeros.
+         */
         @Override
         public int read(long position, ByteBuffer into) throws IOException {
             int length = (int) Math.max(0, Math.min(into.remaining(), row.size() - position));

@@ -45,7 +45,7 @@ public final class WriteChain {
     private volatile @Nullable IOException outage;
     private volatile boolean resumes = true;
 
-    /** Guarded by {@link #turn}. */
+    /** The accepted write that is not committed yet; null if there is none. Guarded by {@link #turn}. */
     private @Nullable Write pending;
 
     /**
@@ -54,7 +54,7 @@ public final class WriteChain {
      */
     private LastWrite checked;
 
-    /** Guarded by this. */
+    /** The scheduled probe of a suspended chain. Guarded by this object's monitor. */
     private @Nullable Cancellable probe;
 
     private boolean closed;
@@ -182,9 +182,9 @@ public final class WriteChain {
     }
 
     /**
-     * Fails the chain if the lease or a write is lost.
+     * Checks that the server has a write, and fails the chain if the lease or the write is lost.
      *
-     * @return false if a write is lost; after a takeover the folder can still be read
+     * @return false if a write is lost; true after a mere takeover, because the folder can then still be read
      */
     boolean verify(Connection connection, LastWrite write) throws SQLException {
         if (write.isPresent(connection)) {

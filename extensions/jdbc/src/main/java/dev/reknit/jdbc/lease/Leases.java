@@ -24,7 +24,7 @@ public record Leases(Database database) {
     /** The expiry of a lease that nobody can take any more. */
     public static final long FENCED = Long.MAX_VALUE;
 
-    /** A lease is renewed this many times within its length. */
+    /** The number of times that a lease is renewed within its length. */
     public static final int RENEWALS = 3;
 
     /**

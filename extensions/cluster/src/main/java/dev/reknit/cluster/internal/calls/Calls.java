@@ -146,8 +146,8 @@ public final class Calls {
         }
         pending.end(sent);
         if (made.outcome().failure() != null) {
-            // Keep a successful call in the memory, because a timeout may still replace its result and cause another
-            // attempt.
+            // Keep a successful call in the call memory, because a timeout may still replace its result and cause
+            // another attempt.
             memory.clear();
         }
         try {
@@ -196,7 +196,7 @@ public final class Calls {
                 .index();
     }
 
-    /** Removes objects exactly once, and waits until this member has applied that. */
+    /** Removes objects exactly once, and waits until this member has applied the removal. */
     public void remove(List<Member> objects, boolean erase, String operation) {
         PendingCalls.Pending numbered = pending.begin();
         pending.end(numbered);

@@ -12,7 +12,10 @@ import java.util.function.LongSupplier;
  * Thread-safe.
  */
 public final class ClusterClock {
-    /** A clock that differs from the median by more than this is not used. */
+    /**
+     * The maximum difference from the median of all clocks. If this member's clock differs by more, the median is used
+     * instead.
+     */
     static final long TOLERANCE_MILLIS = Protocol.CLOCK_TOLERANCE_MILLIS;
 
     private final LongSupplier wall;

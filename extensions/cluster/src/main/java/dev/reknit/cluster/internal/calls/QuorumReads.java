@@ -115,7 +115,10 @@ final class QuorumReads {
             }
         }
 
-        /** An answer with a newer membership fails the poll: this member has to learn that membership first. */
+        /**
+         * Records the answer of one member. An answer with a newer membership counts as a failure, because this member
+         * has to learn that membership first.
+         */
         private synchronized void answered(RaftPeerId from, @Nullable LogEnd end) {
             boolean outdated = end != null && end.members().replaces(Roster.of(members));
             if (end == null || outdated) {

@@ -52,7 +52,7 @@ public final class Reads {
         }
     }
 
-    /** Notes that the application has seen the effect of an entry. */
+    /** Records that the application has seen the effect of the log entry with the given index. */
     void wrote(long index) {
         seen.accumulateAndGet(index, Math::max);
     }

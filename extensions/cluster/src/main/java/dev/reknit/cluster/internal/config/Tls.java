@@ -55,7 +55,7 @@ public final class Tls {
                 .build();
     }
 
-    /** Returns null if no credentials are configured. */
+    /** Returns the TLS configuration of a store, or null if no credentials are configured. */
     static @Nullable Tls of(StoreSettings settings) {
         boolean bySecret = isAnySet(settings, SharedSecret.SECRET, SharedSecret.SECONDARY);
         boolean byCertificates = isAnySet(settings, PemFiles.CERTIFICATE, PemFiles.PRIVATE_KEY, PemFiles.TRUST);
@@ -107,7 +107,10 @@ public final class Tls {
         return next;
     }
 
-    /** Automatic renewal is overdue in the last fifth of a certificate's lifetime. */
+    /**
+     * Returns whether a certificate is overdue for automatic renewal: it is in the last fifth of its lifetime, and
+     * expires within {@code LONGEST_WARNING}.
+     */
     private static boolean expiresSoon(X509Certificate certificate, Instant now) {
         Instant end = certificate.getNotAfter().toInstant();
         Duration fifth =

@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows whether this member applies entries (health), and whether it has caught up (readiness). Queries use the last
- * poll of the members and never wait. One thread updates; any may query.
+ * Tracks whether this member applies log entries (health), and whether it has caught up with the leader (readiness).
+ * Queries use the last poll of the members and never wait. One thread updates this object; any thread may query it.
  */
 public final class Health {
     private final ClusterSettings settings;

@@ -102,7 +102,7 @@ public final class Reports {
         return all;
     }
 
-    /** Members of a cluster that has been replaced count as unreachable. */
+    /** Replaces the reports of members of an earlier cluster generation, so that these members count as unreachable. */
     private List<Report> withoutFormerMembers(List<Report> all) {
         long newest = all.stream().mapToLong(Report::generation).max().orElse(Report.NO_GENERATION);
         return all.stream()

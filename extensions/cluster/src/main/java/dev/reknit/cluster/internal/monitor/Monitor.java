@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes a member's events and meters, and knows why it is out of service. Thread-safe. */
+/** Publishes a member's events and meters, and records why the member is out of service. Thread-safe. */
 public final class Monitor {
     /** An outage is reported after this many election timeouts without a majority. */
     private static final int OUTAGE = 3;
@@ -62,7 +62,7 @@ public final class Monitor {
         this.meters = ClusterMeters.of(environment.metrics(), store, this::read);
     }
 
-    /** Connects the gauges. */
+    /** Supplies the gauges with their sources: the health, the readiness and the number of stopped objects. */
     public void watch(ReplicatedState state, BooleanSupplier isHealthy, BooleanSupplier isReady) {
         healthy = isHealthy;
         ready = isReady;

@@ -92,7 +92,8 @@ public final class ClusterObjects {
     @Nullable
     public Object call(Replica replica, byte[] call, String method, CallMemory memory) throws Throwable {
         while (true) {
-            // Otherwise an earlier attempt has already sent the call, which may have been applied.
+            // The memory is empty unless an earlier attempt has already sent the call, which may then have been
+            // applied.
             if (memory.content() == null) {
                 // Catch up first. If a gap were found only later, the state copied to fill it could already include
                 // this call.
@@ -182,7 +183,10 @@ public final class ClusterObjects {
         }
     }
 
-    /** Waits for the instance, and returns why it has stopped; null if it has not. */
+    /**
+     * Waits until an instance is ready for a read or a call, and returns why its object has stopped; null if it has not
+     * stopped.
+     */
     private ObjectState.@Nullable Stuck stuck(Replica replica, String method, boolean needsAllCalls) {
         ObjectState object = state.find(replica.member());
         if (object != null && needsAllCalls) {

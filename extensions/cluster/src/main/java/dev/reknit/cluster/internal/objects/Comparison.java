@@ -88,7 +88,7 @@ public final class Comparison {
     private record Vote(StateHash hash, boolean executed, long answered) {}
 
     private record Hashes(long index, Map<Member, Vote> objects) {
-        /** The ranks come last, where older releases ignore them. */
+        /** Writes the hashes. The ranks are written last, so that older releases can ignore them. */
         void write(DataOutput to) throws IOException {
             to.writeInt(objects.size());
             for (Map.Entry<Member, Vote> each : objects.entrySet()) {

@@ -75,7 +75,9 @@ public final class Erasure {
         });
     }
 
-    /** Erases on this member, and waits for the others that are reachable. */
+    /**
+     * Deletes the data of erased objects on this member, and waits until the other reachable members have done so too.
+     */
     public void everywhere(Connections connections) {
         String member = settings.self();
         try {
@@ -94,7 +96,10 @@ public final class Erasure {
         }
     }
 
-    /** Completes a pending erasure. Waits one round first, to let the member that started the erasure complete it. */
+    /**
+     * Completes a pending erasure. An erasure is completed only by the second call that sees it, so that the member
+     * that started the erasure has time to complete it.
+     */
     public synchronized void resume() throws IOException {
         if (noticed == state.erasedAt()) {
             erase();

@@ -8,15 +8,18 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the leader find where a follower's log departs from its own in a logarithmic number of steps. Ratis 3.3.0 goes
- * back one entry per reply, and pauses after each, so a former leader with many uncommitted entries would stay out for
- * minutes. Going back too far is safe: the follower keeps the entries that match.
+ * Lets the leader find where a follower's log departs from the leader's log in a logarithmic number of steps. Ratis
+ * 3.3.0 goes back one entry per reply, and pauses after each reply, so a former leader with many uncommitted entries
+ * would need minutes to rejoin. Going back too far is safe: the follower keeps the entries that match.
  */
 record Backtracking(Supplier<RaftServer.@Nullable Division> member) {
     /** Each step goes back by this multiple of the current distance from the end of the log. */
     private static final int GROWTH = 16;
 
-    /** Moves the index in a rejection back, but not to entries that Ratis would reject as committed. */
+    /**
+     * Lowers the next index in a follower's rejection of an append. The index is not lowered to committed entries,
+     * which Ratis would reject.
+     */
     AppendEntriesReplyProto correct(AppendEntriesReplyProto rejection) {
         RaftServer.Division division = member.get();
         if (division == null) {

@@ -39,7 +39,10 @@ public record LogFiles(NavigableMap<Long, Path> segments, Map<Path, Long> snapsh
         return files;
     }
 
-    /** Unlike {@code Files.walk}, this tolerates files that Ratis renames or deletes meanwhile. */
+    /**
+     * Adds a segment or snapshot file, or the files in a directory. Unlike {@code Files.walk}, this method tolerates
+     * files that Ratis renames or deletes meanwhile.
+     */
     private void add(File file) {
         Matcher segment = SEGMENT.matcher(file.getName());
         Matcher snapshot = SNAPSHOT.matcher(file.getName());
@@ -70,7 +73,7 @@ public record LogFiles(NavigableMap<Long, Path> segments, Map<Path, Long> snapsh
         return -1;
     }
 
-    /** Returns whether any file may hold data that an entry has removed. */
+    /** Returns whether any file may still hold data that was removed by the log entry with the given index. */
     public boolean predate(long index) {
         return segments.floorKey(index) != null || snapshots.values().stream().anyMatch(each -> each < index);
     }

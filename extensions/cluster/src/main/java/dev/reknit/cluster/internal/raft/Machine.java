@@ -118,7 +118,7 @@ public final class Machine extends BaseStateMachine {
             return;
         }
         File file = newest.getFile().getPath().toFile();
-        // Null after a crash immediately after the first snapshot was written.
+        // The checksum is null if the process crashed immediately after writing its first snapshot.
         MD5Hash saved = newest.getFile().getFileDigest();
         if (saved != null && !saved.equals(MD5FileUtil.computeMd5ForFile(file))) {
             throw new IOException(file + " does not have its checksum");

@@ -332,7 +332,7 @@ public final class Node implements AutoCloseable {
                 && members.getPeer(RaftPeerId.valueOf(self.id()), RaftPeerRole.LISTENER) != null;
     }
 
-    /** Returns the non-voting members, as far as this one knows. */
+    /** Returns the non-voting members, as far as this member knows. */
     public List<Peer> listeners() {
         RaftServer.Division any = division();
         return any == null
@@ -342,7 +342,10 @@ public final class Node implements AutoCloseable {
                         .toList();
     }
 
-    /** Returns the time since the last reply of each member that this one replicates to. Empty unless it leads. */
+    /**
+     * Returns the time since the last reply of each member that this member replicates to. The map is empty unless this
+     * member is the leader.
+     */
     public Map<Peer, Duration> silences() {
         Map<Peer, Duration> all = new HashMap<>();
         RaftServer.Division member = member();
@@ -404,7 +407,7 @@ public final class Node implements AutoCloseable {
                 logged == null || logged.compareTo(applied) < 0 ? applied : logged, Roster.of(member.getRaftConf()));
     }
 
-    /** Returns the voting members, as far as this one knows. */
+    /** Returns the voting members, as far as this member knows. */
     public List<Peer> peers() {
         RaftServer.Division any = division();
         return any == null
@@ -470,7 +473,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Replaces the voting members, unless they have changed meanwhile. Returns when new ones have caught up. */
+    /** Replaces the voting members, unless they have changed meanwhile. Returns when the new members have caught up. */
     public void changeMembers(List<Peer> before, List<Peer> after) throws IOException {
         List<Peer> listeners = listeners();
         reconfigure(before, after, listeners, listeners);

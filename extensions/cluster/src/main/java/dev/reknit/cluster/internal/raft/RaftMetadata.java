@@ -33,7 +33,7 @@ final class RaftMetadata {
     private final Path termFile;
     private final Path membersFile;
 
-    /** {@code log} is the folder of a Raft group. */
+    /** Creates an instance for the Raft group whose folder is {@code log}. */
     RaftMetadata(Path log) {
         this.log = log;
         termFile = log.resolve(FOLDER).resolve(TERM_FILE);

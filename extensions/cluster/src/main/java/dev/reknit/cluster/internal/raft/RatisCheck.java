@@ -70,7 +70,7 @@ public final class RatisCheck {
                 : List.of(ClusterCode.CLUSTER_RATIS_UNTESTED.with(untested, TESTED_VERSION));
     }
 
-    /** Returns null if the jar was repackaged without its Maven metadata. */
+    /** Returns the version of a Ratis artifact, or null if its jar was repackaged without the Maven metadata. */
     private static @Nullable String version(ClassLoader ratis, String artifact) throws IOException {
         try (InputStream from =
                 ratis.getResourceAsStream("META-INF/maven/org.apache.ratis/" + artifact + "/pom.properties")) {

@@ -18,7 +18,7 @@ public final class RatisSettings {
     /** The size of the largest log entry, including the overhead of Ratis. */
     public static final int MAX_BYTES = 4 << 20;
 
-    /** The log is purged and erased by whole segments. */
+    /** The size of a log segment. The log is purged and erased in whole segments. */
     public static final int SEGMENT_BYTES = 1 << 20;
 
     /**
@@ -68,7 +68,8 @@ public final class RatisSettings {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(to, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(to, Long.MAX_VALUE);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(to, 2);
-        // Otherwise a requested snapshot is not written within a thousand entries of the last.
+        // With the default gap, Ratis would skip a requested snapshot within a thousand entries of the previous
+        // snapshot.
         RaftServerConfigKeys.Snapshot.setCreationGap(to, 1);
         RaftServerConfigKeys.Log.setPurgeGap(to, 1);
     }

@@ -77,7 +77,7 @@ public final class Connections implements AutoCloseable {
 
     /**
      * Resets a failed channel. Otherwise gRPC backs off for up to two minutes, and much longer if the other end has
-     * vanished. Only reports trigger this, since they are polled continuously.
+     * vanished. Only failed report requests trigger a reset, since reports are polled continuously.
      */
     private static void reconnect(ManagedChannel channel, Status.Code why) {
         if (why == Status.Code.UNAVAILABLE || why == Status.Code.DEADLINE_EXCEEDED) {

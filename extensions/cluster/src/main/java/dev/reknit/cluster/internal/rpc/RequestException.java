@@ -17,12 +17,12 @@ public final class RequestException extends RuntimeException {
         this.code = code;
     }
 
-    /** The request had no effect, and a retry does not help. */
+    /** Returns an exception for a request that had no effect, and that would be rejected again if it were retried. */
     public static RequestException rejected(String why) {
         return new RequestException(Status.Code.FAILED_PRECONDITION, why, null);
     }
 
-    /** The request had no effect, but may succeed later or with another member. */
+    /** Returns an exception for a request that had no effect, but may succeed later or with another member. */
     public static RequestException retryable(String why) {
         return new RequestException(Status.Code.ABORTED, why, null);
     }

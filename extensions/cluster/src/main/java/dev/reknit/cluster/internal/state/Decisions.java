@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Decisions {
     public static final long NONE = Long.MAX_VALUE;
 
-    /** How long proposals carry large states after a member has reported a difference. */
+    /** How long proposals include large states after a member has reported that it computes a different outcome. */
     private static final long DIFFERING_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
     /** The recorded outcomes that the saved state does not include yet, by the place of their first call. */

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The holders of leases, according to the log. No clocks are compared: a member considers a lease expired when it has
- * itself seen no renewal for the lease's length. That is safe because the holder counts from its request, which is
- * earlier. Changed by the thread that applies entries, read by any.
+ * itself seen no renewal for the lease's length. This is safe because the holder measures the length from the time of
+ * its request, which is earlier than any member sees the renewal. Only the thread that applies log entries changes this
+ * table; any thread may read it.
  */
 public final class LeaseTable {
     private volatile Map<String, Held> held = new ConcurrentHashMap<>();

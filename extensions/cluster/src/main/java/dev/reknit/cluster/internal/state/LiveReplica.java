@@ -72,7 +72,7 @@ public final class LiveReplica {
         unpin();
     }
 
-    /** Returns null if the instance was collected. */
+    /** Returns the instance, or null if it was garbage-collected. */
     @Nullable
     public Replica get() {
         return reference.get();

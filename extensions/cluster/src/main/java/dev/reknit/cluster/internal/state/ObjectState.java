@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * fields.
  */
 public final class ObjectState {
-    /** Larger states are encoded only for snapshots and comparisons. */
+    /** The size limit of a small state. Larger states are encoded only for snapshots and comparisons. */
     private static final int SMALL_BYTES = 64 << 10;
 
     /**
@@ -96,7 +96,7 @@ public final class ObjectState {
     /** Completes when {@link #haltedAt} is next set; null while nobody waits. */
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> moved = new AtomicReference<>();
 
-    /** The first call of a recorded outcome that the instance has failed to reproduce, and when that happened. */
+    /** The place of the first call whose outcome the instance did not reproduce, at {@code overruledNanos}. */
     private volatile long overruledAt = Decisions.NONE;
 
     private volatile long overruledNanos;
@@ -104,7 +104,7 @@ public final class ObjectState {
     /** The time since which the first undecided call has been next in line for a decision. */
     private volatile long undecidedNanos = System.nanoTime();
 
-    /** Whether the instance has failed to reproduce an outcome since that was last reported. */
+    /** Whether the instance has failed to reproduce an outcome since the last such failure was reported. */
     private boolean differs;
 
     /** Completes when the object is repaired; null unless it has diverged. */
@@ -117,7 +117,7 @@ public final class ObjectState {
 
     private long answered;
 
-    /** The number of calls since the last snapshot, and the time of the first. */
+    /** The number of calls since the last snapshot. {@code firstNanos} is the time of the first of these calls. */
     private long calls;
 
     private long firstNanos;
@@ -451,7 +451,8 @@ public final class ObjectState {
     }
 
     /**
-     * Runs without the monitor. The calls stay uncommitted until the log has decided, so they are executed only once.
+     * Executes the undecided calls, and proposes their outcome. Is called without the monitor. The calls stay
+     * uncommitted until the log has decided, so they are executed only once.
      */
     private void propose(LiveReplica instance, Replica replica) {
         List<TimedCall> undecided;

@@ -129,9 +129,9 @@ public final class ReplicatedState {
     /** Receives notifications from the state machine, which holds its monitor during the calls. */
     public interface Listener {
         /**
-         * Reports that a call was executed here, or has failed permanently.
+         * Reports that a call was executed on this member, or has failed permanently.
          *
-         * @param replica the replica that has executed it; null if the outcome is a failure that no body threw
+         * @param replica the replica that has executed the call; null if the failure is not from the method body
          * @return whether a caller in this process gets this outcome
          */
         boolean made(Call call, Outcome outcome, @Nullable Replica replica);
@@ -148,7 +148,7 @@ public final class ReplicatedState {
         default void propose(Command.Decide proposal) {}
 
         /**
-         * Called when this member's instance computes an outcome that differs from the recorded one, which replaces it.
+         * Called when this member's instance computes an outcome that differs from the recorded one, which prevails.
          */
         default void overruled(Member object) {}
 
@@ -531,7 +531,7 @@ public final class ReplicatedState {
         return all;
     }
 
-    /** Returns an object for another member; null if this member's copy is in doubt. */
+    /** Returns an object's state for another member; null if the local copy is missing, diverged or unconfirmed. */
     public synchronized @Nullable Saved transferable(Member object) {
         ObjectState known = objects.get(object);
         if (known == null || known.repaired() != null || known.isUnconfirmed()) {
@@ -545,24 +545,24 @@ public final class ReplicatedState {
         return object.view();
     }
 
-    /** Runs a task between two entries, unless the object was removed or replaced. */
+    /** Runs a task on an object while no log entry is being applied, unless the object was removed or replaced. */
     public synchronized void with(@Nullable ObjectState object, Consumer<ObjectState> task) {
         if (object != null && objects.get(object.object()) == object) {
             task.accept(object);
         }
     }
 
-    /** Tests an object between two entries; returns false if it was removed or replaced. */
+    /** Tests an object while no log entry is being applied; returns false if the object was removed or replaced. */
     public synchronized boolean test(ObjectState object, Predicate<ObjectState> condition) {
         return objects.get(object.object()) == object && condition.test(object);
     }
 
-    /** Queries an object between two entries; returns null if it was removed or replaced. */
+    /** Queries an object while no log entry is being applied; returns null if the object was removed or replaced. */
     public synchronized <T> @Nullable T get(ObjectState object, Function<ObjectState, @Nullable T> query) {
         return objects.get(object.object()) == object ? query.apply(object) : null;
     }
 
-    /** Runs a task between two entries, unless an object exists. */
+    /** Runs a task while no log entry is being applied, unless the given object exists. */
     public synchronized void ifAbsent(Member object, Runnable task) {
         if (!objects.containsKey(object)) {
             task.run();
