@@ -49,7 +49,10 @@ final class MergedOutput {
         return classes;
     }
 
-    /** Makes a folder contain exactly these files, with some replaced. Unchanged files keep their times. */
+    /**
+     * Makes a folder contain exactly the merged files, using the content in {@code replacements} where there is any.
+     * Unchanged files keep their modification times.
+     */
     void write(Path destination, Map<String, byte[]> replacements) throws IOException {
         for (Map.Entry<String, Path> each : FileTrees.list(destination).entrySet()) {
             if (!files.containsKey(each.getKey())) {
@@ -66,7 +69,7 @@ final class MergedOutput {
         }
     }
 
-    /** Deletes emptied packages too, because they would become entries of the jar. */
+    /** Deletes a file, and any parent folders that become empty, because those would become entries of the jar. */
     private static void delete(Path root, Path file) throws IOException {
         Files.delete(file);
         Path parent = Objects.requireNonNull(file.getParent());

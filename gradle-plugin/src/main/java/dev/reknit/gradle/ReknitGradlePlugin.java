@@ -107,7 +107,8 @@ public final class ReknitGradlePlugin implements Plugin<Project> {
                     .builtBy(classes.getBuiltBy().toArray());
             classes.setFrom(woven);
         };
-        // Runs now, before the script can read the class path, and again below, after the script may have extended it.
+        // Exclude the unwoven classes now, before the script can read the class path, and again below, after the script
+        // may have extended it.
         UnwovenKotlinClasses.excludeFromClassPath(project, sources);
         // Any plugin may add a compiler, and the script may read the folders right afterwards.
         project.getPlugins().all(any -> replace.run());

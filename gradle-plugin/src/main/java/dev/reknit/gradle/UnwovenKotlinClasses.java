@@ -51,7 +51,7 @@ final class UnwovenKotlinClasses implements Spec<FileTreeElement> {
 
     @Override
     public boolean isSatisfiedBy(FileTreeElement element) {
-        // Asking an entry of an archive for its file extracts it, so the name is compared first.
+        // Compare the name first, because asking an archive entry for its file would extract the entry.
         File unwoven = element.getRelativePath().getFile(folder.get().getAsFile());
         return unwoven.isFile() && unwoven.equals(element.getFile());
     }

@@ -25,8 +25,9 @@ import java.util.TreeSet;
  *
  * @param report the path of the report files, without a suffix
  * @param version identifies the weaver
- * @param recompileModule whether to backdate a changed module declaration. A compiler that is given only changed
- *     sources would otherwise read it, and not find the added modules on its module path
+ * @param recompileModule whether to backdate a module declaration that weaving has changed, so that it is compiled
+ *     again. A compiler that is given only changed sources would otherwise read the woven declaration, and not find the
+ *     added modules on its module path
  */
 record DirectoryPass(
         Directories directories, ProjectInputs inputs, Path report, String version, boolean recompileModule) {
@@ -59,7 +60,10 @@ record DirectoryPass(
         return new Result(outcome, woven.summary(outcome.classes(), written));
     }
 
-    /** Each pair of directories has its own state. It stays valid when the project is moved. */
+    /**
+     * Returns the state file for this pair of source and target directories. Its name stays the same when the project
+     * is moved.
+     */
     Path stateFile() {
         String pair = shown(directories.from()) + " " + shown(directories.to());
         return file("-" + Integer.toHexString(pair.hashCode()) + ".state");

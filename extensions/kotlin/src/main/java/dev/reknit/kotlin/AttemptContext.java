@@ -12,7 +12,10 @@ final class AttemptContext extends AbstractCoroutineContextElement
         implements ThreadContextElement<Environment.Binding> {
     static final CoroutineContext.Key<AttemptContext> KEY = new CoroutineContext.Key<>() {};
 
-    /** Null once the attempt has ended. A scope that has copied its context must not keep its deadline or locks. */
+    /**
+     * The running call, or null once the attempt has ended. It is cleared so that a coroutine scope that has copied the
+     * attempt's context does not keep the attempt's deadline or locks.
+     */
     private volatile @Nullable SuspendedCall call;
 
     AttemptContext(SuspendedCall call) {

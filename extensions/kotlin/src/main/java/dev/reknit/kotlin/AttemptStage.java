@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The coroutine of one attempt, as a stage. Cancelling the stage only cancels the job: the stage completes when the
- * function and its child coroutines have ended, so that policies release locks and permits no earlier.
+ * function and its child coroutines have ended, so that policies do not release locks and permits before then.
  */
 final class AttemptStage extends CompletableFuture<@Nullable Object> implements Continuation<@Nullable Object> {
     private final Caller caller;

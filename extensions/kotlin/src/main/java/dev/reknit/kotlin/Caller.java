@@ -205,7 +205,7 @@ final class Caller {
         Objects.requireNonNullElseGet(dispatcher(), Dispatchers::getDefault).dispatch(context, task);
     }
 
-    /** Returns null if the caller would resume on the current stack. */
+    /** Returns the caller's dispatcher, or null if the caller would resume on the current stack. */
     private @Nullable CoroutineDispatcher dispatcher() {
         return context.get(ContinuationInterceptor.Key) instanceof CoroutineDispatcher own
                         && own.isDispatchNeeded(context)

@@ -64,7 +64,10 @@ final class ValueClasses {
         return function -> answers.get(function.getDeclaringClass()).computeIfAbsent(function, test::test);
     }
 
-    /** A function that overrides one with a wider result has a bridge, and returns the box. */
+    /**
+     * Returns whether a function has a bridge method. A function that overrides a function with a wider result type has
+     * a bridge, and returns its result boxed.
+     */
     private static boolean hasBridge(Method function) {
         return Arrays.stream(function.getDeclaringClass().getDeclaredMethods())
                 .anyMatch(each -> each.isBridge()

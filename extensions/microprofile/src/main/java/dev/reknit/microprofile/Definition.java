@@ -137,7 +137,8 @@ final class Definition {
         Map<Class<?>, Map<String, Object>> enabled = new HashMap<>();
         for (Class<? extends Annotation> type : ANNOTATIONS) {
             Annotation written = onMethod.getOrDefault(type, onClass.get(type));
-            // The signatures of these methods are fixed, so a class cannot make them asynchronous.
+            // The signatures of callbacks and of the methods of Object are fixed, so a class-level annotation cannot
+            // make them asynchronous.
             boolean exempt =
                     type == Asynchronous.class && !onMethod.containsKey(type) && (isCallback() || isObjectMethod());
             if (written != null && !exempt && isEnabled(type, config)) {

@@ -53,7 +53,8 @@ public class FaultToleranceExtension implements Extension {
         Annotation binding = SyntheticAnnotation.of(FaultToleranceInterceptor.Binding.class, Map.of());
         Definition.ANNOTATIONS.forEach(
                 each -> event.configureInterceptorBinding(each).add(binding));
-        // The class is annotated only here, so that a container that scans this jar finds no second interceptor.
+        // Add the interceptor's annotations here instead of in its source, so that a container that scans this jar does
+        // not find a second interceptor.
         event.addAnnotatedType(FaultToleranceInterceptor.class, FaultToleranceInterceptor.class.getName())
                 .add(binding)
                 .add(SyntheticAnnotation.of(Interceptor.class, Map.of()))

@@ -46,7 +46,10 @@ final class Generics {
                 .forEach(each -> bind(resolve(each)));
     }
 
-    /** Returns the method that a bridge calls: the nearest implementation of the method whose erasure it has. */
+    /**
+     * Returns the method that a bridge calls: the nearest implementation of the method whose erased signature equals
+     * that of the bridge.
+     */
     static Method bridged(Method bridge) {
         Generics generics = new Generics(bridge.getDeclaringClass());
         List<Method> named = generics.hierarchy.stream()

@@ -115,7 +115,10 @@ final class Offloading {
         }
     }
 
-    /** The caller's stage. Only cancellation reaches the call, so that {@code orTimeout} frees no permit. */
+    /**
+     * The stage that the caller receives. Only its cancellation is forwarded to the call, so that {@code orTimeout}
+     * does not free a permit.
+     */
     private static final class Result extends CompletableFuture<@Nullable Object> {
         private final Future<?> call;
 

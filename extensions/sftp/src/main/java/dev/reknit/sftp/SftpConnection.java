@@ -101,7 +101,10 @@ record SftpConnection(SshClient client, SftpClient sftp) {
         }
     }
 
-    /** Prefers the key types in the known-hosts file: a server presents the first requested type that it has. */
+    /**
+     * Prefers the key types in the known-hosts file, because a server presents the first requested type for which it
+     * has a key.
+     */
     private static void preferKnownKeys(SshClient client, Path knownHosts, String host, int port) throws IOException {
         Set<String> types = KnownHostEntry.readKnownHostEntries(knownHosts).stream()
                 .filter(each -> each.isHostMatch(host, port))

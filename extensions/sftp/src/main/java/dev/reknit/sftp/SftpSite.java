@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 final class SftpSite implements Site {
     private static final int OWNER_ONLY = 0700;
 
-    /** Below the packet limit of the client; servers may return less. */
+    /**
+     * The maximum number of bytes per read request, which is below the client's packet limit. Servers may return fewer
+     * bytes.
+     */
     private static final int LARGEST_READ = 128 << 10;
 
     private final SiteAddress address;

@@ -87,7 +87,7 @@ final class AdviceChain extends ReflectiveMethodInvocation {
      * Runs advice with the policies inserted at an index. Validation, security and caching move outside the policies,
      * so that they also apply when a fallback answers without an attempt.
      *
-     * @param policies creates the policies' advice from the advice that each attempt passes
+     * @param policies creates the policies' advice, given the advice that each attempt runs through
      */
     static @Nullable Object split(
             MethodInvocation call, List<?> advice, int index, Function<List<Object>, MethodInterceptor> policies)
@@ -104,7 +104,8 @@ final class AdviceChain extends ReflectiveMethodInvocation {
                     perAttempt.add(each);
                 }
             } else if (each instanceof CacheInterceptor && unknown <= 1) {
-                // Caching is moved outside the transaction only, because a cache hit must not skip an aspect.
+                // Move caching outside the policies only if that takes it past no advice but the transaction's, because
+                // a cache hit must not skip an aspect.
                 perCall.add(each);
             } else {
                 perAttempt.add(each);

@@ -41,7 +41,7 @@ final class ClientGuards implements BeanPostProcessor {
             return factory.getProxy(bean.getClass().getClassLoader());
         }
         Class<?> target = proxy.getTargetClass();
-        // Advice that was put around a client, such as that of security, stays outside.
+        // Advice that wraps a client, such as security advice, stays outside the policies.
         proxy.addAdvice(target != null && Proxy.isProxyClass(target) ? proxy.getAdvisorCount() : 0, guarded);
         if (target == null) {
             proxy.addAdvice(1, defaults);

@@ -45,7 +45,8 @@ final class CloudGuards {
                             .configuration()
                             .named(prefix, RuntimeKeys.attributes(each), null)
                             .isEmpty()) {
-                // An interrupt does not end the socket read of a blocking client.
+                // Abandon attempts that time out, because an interrupt does not end the socket read of a blocking
+                // client.
                 policies.add(
                         each == Timeout.class
                                 ? Guard.policy(Timeout.class).with(Timeout::mode, TimeoutMode.ABANDON)

@@ -25,7 +25,8 @@ import org.springframework.util.ClassUtils;
  * Ties retries, stores and locks to a context. On close, retries stop first; then Spring destroys the beans; then
  * {@link Reknit#shutdown()} runs; the data sources close last, because stores and locks may use them.
  *
- * <p>Applications in one JVM share their stores, and the last one closes them. A test context has its own.
+ * <p>Applications in one JVM share their stores, and the last application to close also closes the stores. A test
+ * context has its own stores.
  */
 final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<ContextClosedEvent>, Ordered {
     static final boolean HAS_JDBC =
@@ -129,8 +130,8 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
                 test.close();
             }
         }
-        // The context would return the class loader of the closing thread. DevTools loads the application with a
-        // SmartClassLoader, and replaces that loader on each restart.
+        // Ask the bean factory for the class loader, because the context would return that of the closing thread.
+        // DevTools loads the application with a SmartClassLoader, and replaces that loader on each restart.
         ClassLoader loader = beans.getBeanClassLoader();
         if (OPEN.isEmpty()
                 && ownsStores

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * The methods of beans that are planned at startup instead of at their first call: those with a circuit breaker, so
- * that it can be listed and forced, and those whose settings have no effect, so that the start reports them.
+ * The methods of beans that are planned at startup instead of at their first call. These are the methods with a circuit
+ * breaker, so that the breaker can be listed and forced, and the methods whose settings have no effect, so that such
+ * settings are reported at startup.
  */
 final class EarlyPlans {
     static final EarlyPlans NONE = new EarlyPlans();

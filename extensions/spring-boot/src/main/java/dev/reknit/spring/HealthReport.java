@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 
 /**
- * The health of the application, independent of Spring Boot's version. It is down only if a store rejects calls. An
- * open breaker describes another system, so it counts only if the application names it.
+ * The health of the application, independent of Spring Boot's version. By default, the application is down only if a
+ * store rejects calls. An open breaker indicates a fault of another system, so it counts only if the application's
+ * health settings name that breaker.
  */
 record HealthReport(boolean down, Map<String, Object> details) {
     private static final Set<BreakerState> REJECTING = Set.of(BreakerState.OPEN, BreakerState.FORCED_OPEN);

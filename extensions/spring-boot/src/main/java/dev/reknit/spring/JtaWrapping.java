@@ -9,7 +9,7 @@ import org.springframework.transaction.jta.JtaTransactionManager;
 
 /**
  * Makes a {@link JtaTransactionManager} begin and end its transactions through {@link JakartaTransactions}. The manager
- * or the data source may depend on the other, so they are connected when the second one is ready. Needs
+ * and the data source may be created in either order, so they are connected once both are ready. Needs
  * {@code spring-tx} and Jakarta Transactions.
  */
 final class JtaWrapping {

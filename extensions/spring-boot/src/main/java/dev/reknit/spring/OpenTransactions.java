@@ -11,8 +11,8 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Reports whether this thread is in a transaction that can still commit or roll back. Spring itself calls a transaction
- * active until its callbacks have returned, such as a {@code @TransactionalEventListener}. Thread-safe.
+ * Reports whether this thread is in a transaction that can still commit or roll back. Spring itself reports a
+ * transaction as active until its callbacks, such as a {@code @TransactionalEventListener}, have returned. Thread-safe.
  */
 final class OpenTransactions implements BooleanSupplier, TransactionExecutionListener {
     /** The transactions of this thread, innermost first, until their callbacks have returned. */
@@ -42,7 +42,11 @@ final class OpenTransactions implements BooleanSupplier, TransactionExecutionLis
         }
     }
 
-    /** A transaction manager that is not a bean has no listener, but ends its synchronization before event listeners run. */
+    /**
+     * Returns whether this thread is in an open transaction. Synchronization is checked too, because a transaction
+     * manager that is not a bean does not notify this listener, but ends its synchronization before event listeners
+     * run.
+     */
     @Override
     public boolean getAsBoolean() {
         Deque<Completion> begun = BEGUN.get();

@@ -38,9 +38,9 @@ import org.springframework.core.PriorityOrdered;
 import org.springframework.util.ClassUtils;
 
 /**
- * Moves the policies of a woven method out into Spring's proxy where they must surround its transaction, or treat an
- * {@code @Async} method as blocking. As an ordinary advisor it is part of a proxy from the start, also of the early
- * reference in a cycle. It never causes a bean to be proxied.
+ * Applies the policies of a woven method in Spring's proxy instead of in the method, if they must surround the method's
+ * transaction or treat an {@code @Async} method as blocking. Because this is an ordinary advisor, it is part of a proxy
+ * from the start, including the early reference in a dependency cycle. It never causes a bean to be proxied.
  */
 final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, DisposableBean {
     private static final String TRANSACTION = "org.springframework.transaction.interceptor.TransactionInterceptor";
@@ -113,7 +113,10 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
      */
     BeanPostProcessor forOtherProxies() {
         return new BeanPostProcessor() {
-            /** A {@code @PostConstruct} method may already call transactional methods on {@code this}. */
+            /**
+             * Registers the bean before its initialization, because a {@code @PostConstruct} method may already call
+             * transactional methods on {@code this}.
+             */
             @Override
             public Object postProcessBeforeInitialization(Object bean, String name) {
                 register(bean, name, false);

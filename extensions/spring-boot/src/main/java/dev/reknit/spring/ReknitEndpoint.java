@@ -123,7 +123,7 @@ public final class ReknitEndpoint {
                 "objects", found.stream().mapToInt(Checkpoints::checkpointAll).sum());
     }
 
-    /** A name without a key selects the breakers of all keys. */
+    /** Returns the breakers that a name selects. A name without a key selects the breakers of all keys. */
     private static List<Control> breakers(String name, boolean byKey) {
         return CircuitBreakers.of(Environment.current()).all().stream()
                 .filter(each -> (byKey && each.name().equals(name)) || Disclosure.selects(name, each.name()))

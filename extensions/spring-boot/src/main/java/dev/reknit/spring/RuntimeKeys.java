@@ -156,7 +156,10 @@ final class RuntimeKeys {
                                         + "; write package, class and method, as in REKNIT_METHODS_COM_ACME_MIRROR_FETCH_RETRY_DELAY"));
     }
 
-    /** Backups and shipping check their own properties when the store opens. */
+    /**
+     * Translates a property of a store. Properties of backups and shipping are not checked here, but when the store
+     * opens.
+     */
     private String ofStore(List<String> elements) {
         // ORDER_BACKUP_FOLDER is the folder of the store order-backup.
         if (elements.size() > 1

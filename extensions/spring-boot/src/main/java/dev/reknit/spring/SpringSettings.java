@@ -100,7 +100,8 @@ final class SpringSettings {
         try {
             key = keys.of(name, variable);
         } catch (IllegalArgumentException unknown) {
-            // The process also has the runtime's own keys, and variables that merely begin with REKNIT_.
+            // System properties and environment variables may also hold the runtime's own keys, or unrelated variables
+            // that merely begin with REKNIT_.
             boolean ofProcess = variable
                     || (source.getUnderlyingSource() instanceof PropertySource<?> known
                             && known.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME));
@@ -137,7 +138,8 @@ final class SpringSettings {
                             binder.bind(name, Bindable.listOf(String.class)).orElseGet(List::of))
                     : binder.bind(name, Bindable.of(String.class)).orElseGet(() -> "");
         } catch (BindException e) {
-            // Spring's message has the whole value, which may contain a password.
+            // Extract only the placeholder, because Spring's message contains the whole value, which may include a
+            // password.
             Matcher placeholder = UNRESOLVED.matcher(
                     String.valueOf(NestedExceptionUtils.getMostSpecificCause(e).getMessage()));
             wrong.add(new SettingException(

@@ -32,7 +32,10 @@ final class StepTransactions implements Hooks.Around, BeanPostProcessor, Disposa
     private final ConfigurableListableBeanFactory beans;
     private final OpenTransactions inTransaction = new OpenTransactions();
 
-    /** The hook is global, so it has to distinguish this context's beans from those of others. */
+    /**
+     * The singleton beans of this context. The hook is global, so it has to distinguish them from the beans of other
+     * contexts.
+     */
     private final Set<Object> singletons =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
 

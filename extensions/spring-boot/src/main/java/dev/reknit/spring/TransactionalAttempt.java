@@ -31,8 +31,9 @@ import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 /**
- * Runs directly inside the transaction of an attempt, and rolls it back if the attempt does not count. Spring alone
- * would commit after a checked exception although a retry follows, and after the caller has received a timeout.
+ * Runs directly inside the transaction of an attempt, and rolls the transaction back if the attempt fails or times out.
+ * Spring alone would commit after a checked exception although a retry follows, and after the caller has received a
+ * timeout.
  *
  * @param transactions Spring's interceptor
  * @param failedInCallers is notified if the attempt is to be rolled back, but has joined the caller's transaction

@@ -126,7 +126,7 @@ final class TransactionalCalls implements ContainerTransactions {
         }
     }
 
-    /** Returns whether there is any transactional advice. */
+    /** Examines the methods of a class for transactions. Returns whether any transactional advice exists. */
     private boolean examine(Class<?> type) {
         List<TransactionInterceptor> all = advisors.get()
                 .map(Advisor::getAdvice)
@@ -243,14 +243,20 @@ final class TransactionalCalls implements ContainerTransactions {
         return failure -> isFromFailedAttempt(failure) || (rollsBack.test(failure) && passOn(method, failure));
     }
 
-    /** The policies of a generated client, such as a repository, surround its transactional advice. */
+    /**
+     * Returns a predicate for the failures by which a generated client, such as a repository, rolls back the caller's
+     * transaction. The policies of such a client surround its transactional advice.
+     */
     private static Predicate<Throwable> ofClient(GuardedInvocation.Call call) {
         return failure -> call.advice().stream()
                 .anyMatch(each -> each instanceof TransactionInterceptor
                         && TransactionalAttempt.joinsAndRollsBack(each, call.invocation(), false, failure));
     }
 
-    /** Woven policies run in the current transaction whatever the propagation is, because no proxy is inside them. */
+    /**
+     * Returns a predicate for the failures by which a woven method rolls back the caller's transaction. Woven policies
+     * run in the current transaction whatever the propagation is, because their attempts do not pass through a proxy.
+     */
     private Predicate<Throwable> ofWoven(@Nullable Object self, Method method) {
         Transactional found = find(self, method);
         if (self == null || found == null || (!found.ownTransactions && hasBegun(self, method))) {

@@ -37,8 +37,8 @@ public final class Workflows {
 
     /**
      * Records a run, which executes in the background. In a transaction, the run exists only if the transaction
-     * commits. If the key is in use, returns the existing run. A cancelled run is replaced instead, after a wait of up
-     * to 10 seconds for its end.
+     * commits. If the key is in use, returns the existing run, unless that run is cancelled. A cancelled run is
+     * replaced, after waiting up to 10 seconds for it to end.
      */
     public static WorkflowRun start(Call call) {
         return Engines.start(call);

@@ -17,11 +17,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one lease by which a process holds any number of rows, which carry its {@link #name} as their owner.
+ * The single lease by which a process holds any number of rows, which carry the lease's {@link #name} as their owner.
  *
  * <p>Another process {@linkplain #revoke revokes} an expired lease before it takes any of those rows. The holder then
- * acquires the lease again, in a new {@linkplain #term term}. So a row that was written in the current term is still
- * its own, and any other has to be confirmed by a conditional write. Only reads rely on clocks. Thread-safe.
+ * acquires the lease again, in a new {@linkplain #term term}. So a row that was written in the current term still
+ * belongs to the holder, whereas the ownership of any other row has to be confirmed by a conditional write. Only reads
+ * rely on clocks. Thread-safe.
  */
 public final class ProcessLease implements AutoCloseable {
     /** The value that {@code term()} returns when the lease may have expired. */

@@ -117,8 +117,8 @@ final class Acquisition {
     }
 
     /**
-     * An owning process delivers the object's messages without listing them, so other processes have to search for any
-     * messages that it leaves behind.
+     * Returns whether the object may have messages that {@code reknit_outbox} does not list. An owning process delivers
+     * its messages without listing them, so other processes have to search for any that it leaves behind.
      */
     private boolean listsNoOutbox() {
         return request.hasOutbox() && !request.movable();

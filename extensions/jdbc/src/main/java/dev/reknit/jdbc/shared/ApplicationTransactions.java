@@ -11,11 +11,14 @@ import org.jspecify.annotations.Nullable;
  */
 @FunctionalInterface
 public interface ApplicationTransactions {
-    /** Returns the unit's transaction, after beginning it if necessary; null if the store needs its own. */
+    /**
+     * Returns the unit's transaction, after beginning it if necessary; null if the store has to use a transaction of
+     * its own.
+     */
     @Nullable
     Joined join(AtomicUnit unit) throws SQLException;
 
-    /** A transaction that the application or its unit commits. For the thread of the unit. */
+    /** A transaction that the application or its atomic unit commits. For use only by the thread of the unit. */
     interface Joined {
         OuterTransaction transaction();
 

@@ -160,7 +160,10 @@ public final class JdbcSharedStore implements VersionedStore {
         new Acquisition(rows, lease, object, request, () -> held.containsKey(object)).run();
     }
 
-    /** Moves the state that an object has under a former name of its class; returns whether there was one. */
+    /**
+     * Moves the state that an object has under a former name of its class to the current name. Returns whether such
+     * state existed.
+     */
     boolean adoptFormerName(Subject subject) throws IOException {
         ObjectName own = nameOf(subject);
         for (String each : subject.formerNames()) {
@@ -231,7 +234,7 @@ public final class JdbcSharedStore implements VersionedStore {
         }
     }
 
-    /** If objects exist under both names, each keeps its own state. */
+    /** Renames an object from its former name. If objects exist under both names, each keeps its own state. */
     private void rename(ObjectName former, ObjectName own, Request request) throws IOException {
         if (rows.contains(former) && !rows.contains(own)) {
             OwnedObject owned = own(former, request);

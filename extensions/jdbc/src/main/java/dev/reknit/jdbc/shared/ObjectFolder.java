@@ -240,7 +240,10 @@ public final class ObjectFolder implements RemoteFolder {
             });
         }
 
-        /** A recovery may append to a file that it has yet to read. */
+        /**
+         * Applies a write to the prefetched contents, or drops them if the write goes beyond their end. This is needed
+         * because recovery may append to a file that it has not read yet.
+         */
         private void updatePrefetched(long position, ByteBuffer data) {
             if (prefetched != null && position + data.remaining() <= prefetched.length) {
                 data.duplicate().get(prefetched, (int) position, data.remaining());

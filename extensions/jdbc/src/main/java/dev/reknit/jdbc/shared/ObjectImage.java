@@ -37,7 +37,7 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
      */
     private List<Write> merges;
 
-    /** The outboxes with messages, as committed and as they are now. */
+    /** The outboxes that have messages: {@code listed} as of the last commit, and {@code waiting} as of now. */
     private Set<String> listed = Set.of();
 
     private Set<String> waiting = Set.of();
@@ -65,7 +65,8 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
         this.name = name;
         this.version = version;
         this.locker = locker;
-        // In MySQL, the deletion could lock gaps in the application's transaction, and deadlock with a neighbour.
+        // Do not merge pieces in MySQL: deleting the old pieces could take gap locks in the application's transaction,
+        // and deadlock with a call on a neighbouring object.
         this.merges = locker != null && shared.database().dialect() != Dialect.MYSQL ? files.merges() : List.of();
         this.folder = new ObjectFolder(this, files);
         this.store = new InlineStore(folder, shared.settings());
@@ -84,7 +85,10 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
         return !discarded && (state.equals(committing) || state.hasSameState(version));
     }
 
-    /** Reports a row that is older than a version which this image had before the row was read. */
+    /**
+     * Reports lost writes and discards this image if the row is older than {@code earlier}, the version that this image
+     * had before the row was read.
+     */
     void checkNotLost(RowVersion earlier, RowVersion row) {
         if (!discarded && row.id() == earlier.id() && row.number() < earlier.number()) {
             discarded = true;
@@ -187,7 +191,10 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
         return bytes;
     }
 
-    /** Checks the version afterwards, because the rows that another process has deleted would read as zeros. */
+    /**
+     * Reads committed bytes from the database. Checks the version afterwards, because rows that another process has
+     * deleted would read as zeros.
+     */
     private byte[] readCommitted(RowVersion base, long file, long position, int length) throws IOException {
         Database.Work<Optional<byte[]>> read = (connection, again) -> {
             byte[] bytes = new Pieces(base.id()).read(connection, file, position, length);

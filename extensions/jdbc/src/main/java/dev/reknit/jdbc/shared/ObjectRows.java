@@ -173,7 +173,10 @@ public record ObjectRows(Database database, String self) {
                 > 0);
     }
 
-    /** Uses scalar subqueries, which no planner turns into a scan of the whole table. */
+    /**
+     * Returns the SQL condition that an object has files or is held by a process. It uses scalar subqueries, which no
+     * planner turns into a scan of the whole table.
+     */
     private String exists(String id) {
         return "((select count(*) from reknit_file f where f.folder = " + id + ") > 0 or " + isHeld() + ")";
     }

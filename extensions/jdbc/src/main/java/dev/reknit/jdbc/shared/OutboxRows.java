@@ -83,7 +83,7 @@ record OutboxRows(Database database, String self) {
         return Sql.number(connection, sql, id, claim.outbox(), claim.token()) > 0;
     }
 
-    /** Lists an outbox. This process claims it, since it is about to deliver. */
+    /** Inserts the row of an outbox. This process claims the outbox, since it is about to deliver the messages. */
     void insert(Updates to, long id, String outbox) throws SQLException {
         delete(to, id, outbox); // An owner may have emptied the outbox without deleting its row.
         to.add(

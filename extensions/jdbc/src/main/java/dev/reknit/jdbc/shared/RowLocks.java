@@ -87,9 +87,11 @@ final class RowLocks implements AutoCloseable {
      */
     Locked lock(Subject subject, boolean mayBeAbsent, long limitMillis) throws IOException {
         Wait wait = new Wait(store.nameOf(subject), limitMillis);
-        // An uncommitted row locks the key, so a call that only reads a new object writes nothing durable.
+        // On PostgreSQL, insert a missing row in this transaction. The uncommitted row locks the key, so a call that
+        // only reads a new object writes nothing durable.
         wait.inserts = mayBeAbsent && joiner == null && database.dialect() == Dialect.POSTGRESQL;
-        // MySQL would lock the gap of a missing row in the application's transaction, and block its creation.
+        // On MySQL, create the row beforehand. Locking a missing row in the application's transaction would take a gap
+        // lock, which blocks the creation of that row.
         boolean mayJoin = joiner != null && (!hasChosen || joined != null);
         boolean shared = (mayBeAbsent && !wait.inserts) || (mayJoin && database.dialect() == Dialect.MYSQL);
         if (shared) {
@@ -127,7 +129,7 @@ final class RowLocks implements AutoCloseable {
         joined = null;
     }
 
-    /** Returns null if the row is missing, or belongs to a process. */
+    /** Tries to lock the row. Returns null if the row is missing, or is owned by a process. */
     private @Nullable Locked attempt(Wait wait) throws IOException {
         while (true) {
             try {

@@ -54,7 +54,7 @@ final class RowTransaction implements VersionedStore.Transaction {
     private final Thread thread = Thread.currentThread();
     private final List<Entry> entries = new ArrayList<>(2);
 
-    /** The locked rows that have no state, also those of objects that turn out to have ended. */
+    /** The locked rows that have no state, including those of objects that turn out to have ended. */
     private final List<RowLocks.Locked> blank = new ArrayList<>(0);
 
     private boolean hasSent;

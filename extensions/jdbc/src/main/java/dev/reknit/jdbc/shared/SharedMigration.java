@@ -107,7 +107,10 @@ record SharedMigration(Database database, String store) {
         }
     }
 
-    /** Lists the objects that older processes have created since, as long as some may be running. */
+    /**
+     * Lists the objects that processes of an earlier version have created since the last listing, as long as such
+     * processes may still be running.
+     */
     void listRecent() throws IOException {
         if (database.<Boolean>execute((connection, again) -> Sql.number(
                         connection,

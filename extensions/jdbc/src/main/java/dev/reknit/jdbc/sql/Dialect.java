@@ -66,7 +66,10 @@ public enum Dialect {
         return this != POSTGRESQL ? "0" : "(" + (isKeptAlive ? limit : unlessShorter) + " || " + DURABLE + ")";
     }
 
-    /** Sets or restores the same idle limit in MySQL, where it belongs to the session. */
+    /**
+     * Sets MySQL's idle timeout to 2 seconds, or restores the previous value. In MySQL, this timeout belongs to the
+     * session rather than the transaction.
+     */
     public void limitIdleTime(Connection connection, boolean limited) throws SQLException {
         if (this == MYSQL) {
             Sql.execute(

@@ -96,8 +96,9 @@ public final class SqlAdvice {
     }
 
     /**
-     * Whether the whole transaction was rolled back, and the next statement silently begins another: after a deadlock,
-     * or a reconnect by the driver. PostgreSQL rejects further statements instead.
+     * Returns whether a failure has rolled back the whole transaction, so that the next statement silently begins
+     * another. This happens after a deadlock, or a reconnect by the driver. PostgreSQL rejects further statements
+     * instead.
      */
     public static boolean restartsTransaction(Connection connection, SQLException failure) throws SQLException {
         if (Dialect.of(connection) == Dialect.POSTGRESQL) {

@@ -7,7 +7,10 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.util.stream.Stream;
 
-/** A commit got no answer. Its cause is an {@link OutcomeUnknownException}, so that no policy repeats the call. */
+/**
+ * Signals that the database did not answer a commit. The cause of this exception is an {@link OutcomeUnknownException},
+ * so that no policy repeats the call.
+ */
 final class CommitUnknownException extends StoreException {
     private static final long serialVersionUID = 1;
 

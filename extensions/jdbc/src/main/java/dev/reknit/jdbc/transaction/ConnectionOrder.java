@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * a tenant that the method selects itself, so the reservation is exchanged for a new connection. Thread-safe.
  */
 final class ConnectionOrder implements PoolOrder.Pool {
-    /** Pools whose connections do not depend on the state of the thread. Subclasses may override that. */
+    /**
+     * The pool classes whose connections do not depend on the state of the thread. Subclasses are excluded, because
+     * they may behave differently.
+     */
     private static final Set<String> PLAIN_POOLS =
             Set.of("com.zaxxer.hikari.HikariDataSource", "io.agroal.pool.DataSource");
 

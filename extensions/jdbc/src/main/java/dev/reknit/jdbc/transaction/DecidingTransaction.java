@@ -63,7 +63,10 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** One check for each row that a shared store has locked in this transaction. */
     final List<Runnable> lockChecks = new ArrayList<>(0);
 
-    /** Whether it was rolled back to a savepoint, which releases the row locks that were taken since. */
+    /**
+     * Whether this transaction was rolled back to a savepoint, which releases the row locks that were taken after the
+     * savepoint.
+     */
     boolean mayHaveLostLocks;
 
     /** Whether a shared store has begun this transaction, and the application has not used it yet. */
@@ -74,7 +77,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
 
     private @Nullable CommitUnknownException unknown;
 
-    /** The failure by which the database has discarded earlier statements, if any. */
+    /** The failure that caused the database to roll back earlier statements of this transaction, if any. */
     private @Nullable SQLException aborted;
 
     private @Nullable Dialect dialect;

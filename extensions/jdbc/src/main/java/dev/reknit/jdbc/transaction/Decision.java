@@ -37,7 +37,10 @@ final class Decision {
         this.others = List.copyOf(others);
     }
 
-    /** Writes the row in the application's transaction, with the logs of the stores in the same database. */
+    /**
+     * Writes the decision row in the application's transaction, together with the log tails of the stores that are in
+     * the same database.
+     */
     Decision write(Connection connection) throws SQLException {
         LogParticipant first = null;
         CarriedTails.Insert firstTail = null;

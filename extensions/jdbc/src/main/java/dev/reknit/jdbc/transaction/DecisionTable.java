@@ -43,7 +43,10 @@ public final class DecisionTable {
     /** Rows are deleted in batches of this size. */
     private static final int BATCH = 50;
 
-    /** A session whose start this user may not see counts as old. The minute allows for a clock that was set back. */
+    /**
+     * The SQL condition that all sessions that were open when a row was written have ended. A session whose start time
+     * this user may not see counts as old. The extra minute allows for a clock that was set back.
+     */
     private static final String SESSIONS_ENDED =
             "not exists (select 1 from pg_stat_activity where datname = current_database()"
                     + " and usename is not null and pid <> pg_backend_pid()"
@@ -269,7 +272,8 @@ public final class DecisionTable {
             Object[] ids = units.subList(from, Math.min(units.size(), from + BATCH)).stream()
                     .map(UUID::toString)
                     .toArray();
-            // MySQL would scan a small table, and wait for the rows of other transactions.
+            // Force the primary key in MySQL, which would otherwise scan a small table and wait for the rows of other
+            // transactions.
             String delete = dialect == Dialect.MYSQL
                     ? "delete d from " + table + " d force index (primary)"
                     : "delete from " + table;

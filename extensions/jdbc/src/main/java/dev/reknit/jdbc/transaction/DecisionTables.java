@@ -16,8 +16,9 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Finds or creates the {@link DecisionTable} of each database that a data source routes to, when atomic methods first
- * use it. The setup has to commit by itself. It uses the caller's connection before its first statement, and otherwise
- * a second one, always on the caller's thread, which may select the tenant. Thread-safe.
+ * use that database. The setup needs a commit of its own. It uses the caller's connection if no statement has run on it
+ * yet, and otherwise a second connection. It always runs on the caller's thread, because that thread may select the
+ * tenant. Thread-safe.
  */
 public final class DecisionTables {
     /**

@@ -31,7 +31,7 @@ public final class EnlistingPools {
         this.manager = manager;
     }
 
-    /** Returns whether a pool enlists. The first call tries it in an empty transaction of its own. */
+    /** Returns whether a pool enlists its connections. The first call tests this in an empty transaction of its own. */
     public boolean enlists(TransactionSource source) throws SQLException {
         Boolean enlists = known.get(source);
         if (enlists == null) {

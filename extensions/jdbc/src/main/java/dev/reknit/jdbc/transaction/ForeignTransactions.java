@@ -60,7 +60,10 @@ final class ForeignTransactions {
         }
     }
 
-    /** The application has closed a connection that came with auto-commit off, and has not ended its transaction. */
+    /**
+     * Records that the application has closed a connection without ending its transaction, and that the pool had
+     * supplied this connection with auto-commit off.
+     */
     void closedUncommitted() {
         if (!HikariOverflow.supports(pool)) { // HikariCP never enlists connections in a managed transaction.
             leftUncommitted.set(true);

@@ -321,8 +321,9 @@ public final class JoinedConnection implements InvocationHandler {
     }
 
     /**
-     * Returns the application's transaction, for the unit of an atomic method that is called inside it. Returns null in
-     * Spring's callbacks after a transaction: they still get its connection, but nobody will commit that.
+     * Returns the application's transaction, for the unit of an atomic method that is called inside that transaction.
+     * Returns null in the callbacks that Spring runs after a transaction: they still get the transaction's connection,
+     * but nothing will commit it again.
      */
     @Nullable
     JoinedTransaction begunTransaction() throws SQLException {

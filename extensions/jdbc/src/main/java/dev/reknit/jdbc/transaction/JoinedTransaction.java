@@ -60,7 +60,10 @@ public final class JoinedTransaction extends DecidingTransaction {
         connection.setAutoCommit(false);
     }
 
-    /** Does the work that is possible only before the first statement. */
+    /**
+     * Prepares the decision table and starts the write probe, both of which are possible only before the first
+     * statement.
+     */
     void start() throws SQLException {
         if (statements == 0) {
             source.tables().prepare(connection);

@@ -10,9 +10,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives the next free connection of any pool to a thread that holds object locks. A pool serves its own queue, so a
- * thread without locks returns its connection at once if a lock holder is waiting, and asks again afterwards.
- * Thread-safe.
+ * Gives the next free connection of any pool to a thread that holds object locks. The order of a pool's own queue
+ * cannot be changed, so a thread without locks returns its connection at once if a lock holder is waiting, and requests
+ * another afterwards. Thread-safe.
  */
 final class PoolPriority {
     /**

@@ -67,7 +67,10 @@ final class QueryScopes {
         }
     }
 
-    /** Returns false if the statements of the part remain in the transaction. */
+    /**
+     * Rolls back the queries of a part of the transaction. Returns false if the statements of the part remain in the
+     * transaction.
+     */
     boolean rollBack(Scope scope) {
         if (scope.isIrreversible || scope.savepoint == null) {
             return !scope.isIrreversible;

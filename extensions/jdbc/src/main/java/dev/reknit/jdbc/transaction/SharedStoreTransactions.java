@@ -42,7 +42,7 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
     private final Database database;
     private final String schema;
 
-    /** The databases that have the store, by URL and user. */
+    /** The databases that contain the store, by URL and user. */
     private final Set<String> reaching = ConcurrentHashMap.newKeySet();
 
     /** The time at which the store was not found in a database, or in the last database that a source led to. */

@@ -158,8 +158,9 @@ final class SpringConnections {
     }
 
     /**
-     * Makes this thread's transaction take its connection now, if it uses a data source. Object-relational mappers and
-     * lazy proxies would wait for the first statement, which may follow the atomic method.
+     * Makes this thread's transaction take its connection now, if the transaction uses the given data source.
+     * Object-relational mappers and lazy proxies would otherwise wait for the first statement, which may come after the
+     * atomic method.
      */
     void take(DataSource source) {
         try {

@@ -223,7 +223,8 @@ public final class TransactionSource {
             order.release();
             return manager.outside(this, work);
         }
-        // A HikariCP pool has no tenants, and this works even if the pool is exhausted.
+        // Borrowing a connection this way works even if the pool is exhausted. It is safe because a HikariCP pool has
+        // no tenants.
         if (HikariOverflow.supports(target)) {
             try (Database database = Decisions.borrow(target, commitTimeoutMillis)) {
                 return database.execute((connection, again) -> work.run(connection));

@@ -34,7 +34,10 @@ public record WatchedStatement(
         BEFORE_UPDATE,
         /** Also before {@code execute}, which may turn out to be an update. */
         BEFORE_QUERY,
-        /** Follows only {@link #BEFORE_QUERY}, as does the next constant. */
+        /**
+         * The execution turned out to be an update. This step and {@code WAS_QUERY} occur only after
+         * {@link #BEFORE_QUERY}.
+         */
         WAS_UPDATE,
         WAS_QUERY,
         /** The application gets a way to write unobserved: the driver's own objects, or an updatable result set. */

@@ -23,8 +23,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator's view of shared runs. Slow steps have a table of their own, because a change of the run's row would
- * make an atomic step fail at a strict isolation level.
+ * The operator's view of shared runs. Slow steps are recorded in a separate table, because a change of the run's row
+ * would make an atomic step fail at a strict isolation level.
  */
 record PostgresRunIndex(
         PostgresRunStore runs,

@@ -59,7 +59,10 @@ final class BodyClock {
         }
     }
 
-    /** Returns, once, the record for a time that the body has read; null if none is needed. */
+    /**
+     * Returns the record for the time that the body has read, and marks that time as recorded. Returns null if the body
+     * has not read the time, or the time is already recorded.
+     */
     @Nullable
     StoredRecord takeRecord() {
         if (!read || recorded) {
@@ -69,7 +72,10 @@ final class BodyClock {
         return new StoredRecord(history.size(), position, Kind.CLOCK, "", time, 0, "", new byte[0]);
     }
 
-    /** Returns the time from which a wait counts, since the body may have computed its length from the clock. */
+    /**
+     * Returns the time from which a wait is measured. If the body has read the clock, this is the time that it read,
+     * since the body may have computed the length of the wait from that time.
+     */
     long waitStart() {
         return read ? time : store.now();
     }

@@ -14,7 +14,10 @@ final class CommitFailures {
     /** SQL states of invalid data, violated constraints, and errors that triggers raise. */
     private static final List<String> REJECTIONS = List.of("09", "22", "23", "27", "2F", "38", "44", "45", "P0");
 
-    /** PostgreSQL's state for any statement after a failed one. */
+    /**
+     * The SQL state with which PostgreSQL rejects any statement that follows a failed statement in the same
+     * transaction.
+     */
     private static final String ABORTED = "25P02";
 
     private static final int MAX_CAUSES = 20;

@@ -179,7 +179,7 @@ final class Engine {
         };
     }
 
-    /** Admits the next suspect, because a run has made progress, waits or has stopped. */
+    /** Allows the next suspect run to execute, because the given run has made progress, is waiting or has stopped. */
     void clearSuspect(StoredRun run) {
         suspect.compareAndSet(run, null);
     }

@@ -65,10 +65,10 @@ final class Execution {
     /** Whether this execution stops at the end of the history, before any wait, step or write. */
     private boolean onlyReplays;
 
-    /** A compensation that is due if the run fails. */
+    /** A compensation that has to be executed if the run fails. */
     record Undo(int position, Method method, @Nullable Object self, List<@Nullable Object> arguments) {}
 
-    /** The end of a body. */
+    /** The result of a workflow body: its return value or its exception. */
     record Outcome(@Nullable Object value, @Nullable Throwable failure) {
         @Nullable
         Object get() {
@@ -122,7 +122,8 @@ final class Execution {
     }
 
     /**
-     * Replays a history that has no end, and returns the reason for stopping. It executes no step, and writes nothing.
+     * Replays the history of an unfinished run, and returns the reason why the replay stopped. Executes no step, and
+     * writes nothing.
      */
     Halt verify(List<StoredRecord> saved) {
         CURRENT.set(this);
@@ -160,7 +161,10 @@ final class Execution {
                 null, cause instanceof Error ? cause : RunHandle.unfinished(run, stop.state, stop.reason, cause));
     }
 
-    /** Adds the record from which an operator reads the exception. Unlike the run's reason, the record is encrypted. */
+    /**
+     * Returns the halt with a record added, from which an operator can read the exception. Unlike the run's reason, the
+     * record is encrypted.
+     */
     private Halt withBlockRecord(Halt stop) {
         if (stop.unwritten != null || history.size() == 0) {
             return stop;
@@ -373,7 +377,7 @@ final class Execution {
                 null);
     }
 
-    /** Returns whether an earlier execution may have been in the step that comes next. */
+    /** Returns whether an earlier execution may have begun the next step without recording its outcome. */
     boolean mayHaveBegunStep() {
         return history.isAtStoredEnd() && run.epoch() > 1;
     }
@@ -474,7 +478,9 @@ final class Execution {
         }
     }
 
-    /** Halts before an atomic step acts if its record could not commit with it. */
+    /**
+     * Halts the execution before an atomic step runs, if the step's record could not commit in the step's transaction.
+     */
     void checkJoinable() {
         stored(() -> {
             engine.store.checkJoinable();
@@ -586,8 +592,9 @@ final class Execution {
     }
 
     /**
-     * Blocks a run whose code does not fit its history. The run stays blocked for as long as it has been blocked
-     * already, within a minimum and a maximum, and is then replayed again by this or another version of the code.
+     * Blocks a run whose code does not fit its history. The run is replayed again, by this or another version of the
+     * code, after a delay. The delay equals the time for which the run has already been blocked, limited by a minimum
+     * and a maximum.
      */
     Halt misfit(String problem, @Nullable Throwable cause) {
         String reason = describe(Halt.MISFIT + problem, cause);

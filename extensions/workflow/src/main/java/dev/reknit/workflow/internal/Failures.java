@@ -36,7 +36,10 @@ final class Failures {
         return FailureReport.of(failure, true).encode(state);
     }
 
-    /** Replaces causes first, so that only the exceptions at fault lose their class. */
+    /**
+     * Serializes an exception after replacing the exceptions of its chain that cannot be recorded. Causes are replaced
+     * first, so that only the exceptions at fault lose their class.
+     */
     private static byte[] substitute(Throwable failure, Map<Throwable, Throwable> substitutes, Values values) {
         substitutes.put(failure, failure);
         Throwable cause = failure.getCause();

@@ -13,7 +13,10 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The operator's view of a folder store. Its only owner is this process, so the slow steps stay in memory. */
+/**
+ * The operator's view of a folder store. This process is the store's only owner, so the slow steps are kept only in
+ * memory.
+ */
 final class FolderIndex implements RunStore.Index {
     private final FolderRunStore store;
     private volatile Map<UUID, SlowStep> slow = Map.of();

@@ -481,7 +481,8 @@ public final class FolderRunStore implements RunStore {
                     each.releaseRestored();
                 }
             }
-            // Queue the runs again, because a claim drops the queue entry of a run that is held back.
+            // Queue the runs again, because a claim drops the queue entry of a restored run that has not been released
+            // yet.
             forEach(this::enqueue);
         }
         paused = value;

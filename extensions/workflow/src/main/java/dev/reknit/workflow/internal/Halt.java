@@ -3,11 +3,14 @@ package dev.reknit.workflow.internal;
 import dev.reknit.workflow.RunState;
 import org.jspecify.annotations.Nullable;
 
-/** Unwinds a body. It is never an outcome: an execution that has halted throws it again at each step. */
+/**
+ * Unwinds the stack of a workflow body in order to stop its execution. A halt is never recorded as an outcome: if the
+ * body catches it, each later step throws it again.
+ */
 final class Halt extends Error {
     private static final long serialVersionUID = 1;
 
-    /** The prefix of the reason of a run that another version of the code may be able to continue. */
+    /** The prefix of the reason for a blocked run that another version of the code may be able to continue. */
     static final String MISFIT = "its code does not fit: ";
 
     /** The prefix of the reason for a mismatch. Release a733de17 wrote it without {@link #MISFIT}. */

@@ -3,7 +3,10 @@ package dev.reknit.workflow.internal;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 
-/** Names a run in the MDC of the application's SLF4J, which may be invisible to this class, or absent. Thread-safe. */
+/**
+ * Puts the workflow and key of a run into the MDC of the application's SLF4J. Uses reflection, because SLF4J may be
+ * absent or invisible to this class. Thread-safe.
+ */
 final class LogContext {
     private static final String WORKFLOW = "workflow";
     private static final String KEY = "workflowKey";

@@ -7,7 +7,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's actions. They change only the store; a process that serves the workflow does the rest. Thread-safe.
+ * An operator's actions on runs. They change only the store; a process that serves the workflow then executes any
+ * resulting retry or compensation. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */

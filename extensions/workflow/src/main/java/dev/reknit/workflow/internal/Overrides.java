@@ -47,7 +47,7 @@ final class Overrides {
         return target;
     }
 
-    /** Returns the method that a virtual call reaches in a class, behind bridges and proxies. */
+    /** Returns the method that a virtual call reaches in a class, ignoring bridge methods and proxy classes. */
     static Method target(Method method, Class<?> type) {
         return type == method.getDeclaringClass() || !isVirtual(method)
                 ? method

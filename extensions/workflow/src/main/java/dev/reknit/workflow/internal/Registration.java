@@ -4,7 +4,8 @@ import dev.reknit.workflow.Workflows;
 import java.util.List;
 
 /**
- * The workflows of one receiver. They can be called at once, but run in the background only when resumed.
+ * The workflows of one receiver. They can be called as soon as they are registered, but their runs execute in the
+ * background only after {@code resume()}.
  *
  * @hidden Internal; not part of the API.
  */

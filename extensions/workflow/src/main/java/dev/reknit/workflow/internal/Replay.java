@@ -59,7 +59,7 @@ final class Replay {
         return resumed;
     }
 
-    /** Returns whether the execution is where the previous one stopped. */
+    /** Returns whether this execution has replayed all stored records, and has made no further progress yet. */
     boolean isAtStoredEnd() {
         return isOver() && !progressed;
     }

@@ -28,7 +28,10 @@ final class RestoreGuard {
         }
     }
 
-    /** Records that the restored runs have been durably held back, so that runs started later are not held back. */
+    /**
+     * Records that the restored runs have been durably marked as waiting for an operator, so that runs started later
+     * are not treated as restored.
+     */
     void markHandled() {
         if (folder == null) {
             return;

@@ -162,7 +162,7 @@ final class RunShard implements StoreChoice {
         return null;
     }
 
-    /** Returns whether a run has more messages than it has received, of the topic that a reason names. */
+    /** Returns whether a run has unreceived messages of the topic that it waits for, as named by {@code reason}. */
     boolean hasUnreceived(String id, UUID run, String reason) {
         int unreceived = 0;
         for (Letter each : letters.getOrDefault(id, Map.of()).values()) {

@@ -39,7 +39,7 @@ public interface RunStore extends AutoCloseable {
         throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
     }
 
-    /** Checks, before a step acts, that its record can join the atomic call of this thread. */
+    /** Checks, before a step runs, that the step's record can commit with the atomic call of this thread. */
     default void checkJoinable() {}
 
     /**
@@ -107,11 +107,15 @@ public interface RunStore extends AutoCloseable {
     int purge(int limit);
 
     /**
-     * Durably stops or allows claims by all processes. Allowing them also releases the runs that a restore holds back.
+     * Durably pauses or allows claims by all processes. Allowing claims also releases the unfinished runs that have
+     * waited for an operator since the store was restored.
      */
     void setPaused(boolean paused);
 
-    /** Returns whether claims are stopped, either for all runs or for the runs that a restore holds back. */
+    /**
+     * Returns whether claims are paused, either for all runs or for the unfinished runs that were restored from a
+     * backup.
+     */
     boolean isPaused();
 
     /** Gives up all runs that this process still owns. */

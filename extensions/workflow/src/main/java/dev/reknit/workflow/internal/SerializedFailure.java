@@ -26,18 +26,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads an exception by Java serialization, the only access to the private state of the JDK's exceptions
- * that needs no guessing. Fields that are not serializable are encoded like the results of steps.
+ * Writes and reads an exception by Java serialization, which is the only reliable access to the private state of the
+ * JDK's exceptions. Fields that are not serializable are encoded like the results of steps.
  *
- * <p>Reading is filtered: apart from exceptions and the JDK's base classes, no class may read itself from the stream.
- * The bytes begin with the classes that declare no {@code serialVersionUID}, so that editing them breaks no record.
+ * <p>Reading is filtered: apart from exceptions and the JDK's base classes, no class may run its own deserialization
+ * code. The bytes begin with a list of the classes that declare no {@code serialVersionUID}, so that editing those
+ * classes does not make a record unreadable.
  */
 final class SerializedFailure {
     private static final int MAX_BYTES = 512 << 10;
     private static final int MAX_DEPTH = 200;
     private static final Set<String> PLATFORM_MODULES = Set.of("java.base", "java.sql");
 
-    /** Jackson's exceptions hold one of these. Their {@code readObject} methods are empty. */
+    /**
+     * Classes whose instances Jackson's exceptions refer to. They are safe to read, because their {@code readObject}
+     * methods are empty.
+     */
     private static final Set<String> READ_NOTHING =
             Set.of("com.fasterxml.jackson.core.io.ContentReference", "tools.jackson.core.io.ContentReference");
 

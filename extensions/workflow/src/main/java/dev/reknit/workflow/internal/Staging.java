@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back the new runs and messages of a transaction in a folder store until the transaction commits. Until then,
- * the transaction locks only their keys and ids. Shards are locked last and in ascending order, so an open transaction
+ * Buffers the new runs and messages of a transaction in a folder store until the transaction commits. Until then, the
+ * transaction locks only their keys and ids. Shards are locked last and in ascending order, so an open transaction
  * delays no other run, and two transactions cannot deadlock over shards. Thread-safe.
  */
 final class Staging {

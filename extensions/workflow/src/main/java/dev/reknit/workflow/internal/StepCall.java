@@ -117,8 +117,8 @@ final class StepCall implements DurableAttempts {
     }
 
     /**
-     * Returns whether an operator has retried a step whose result was not saved. An atomic step is not repeated,
-     * because it has committed.
+     * Returns whether an operator has retried a step whose result was not saved, so that the step runs again. An atomic
+     * step is not repeated, because it has committed.
      */
     private boolean isRepeated() {
         return execution.continuesAt(position)
@@ -240,7 +240,10 @@ final class StepCall implements DurableAttempts {
         }
     }
 
-    /** Omits the stack trace of an exception that the previous attempt has thrown too. */
+    /**
+     * Returns the payload that records a failed attempt. Omits the stack trace if the previous attempt threw an
+     * exception of the same class.
+     */
     private byte[] attemptPayload(long due, @Nullable Throwable failure) {
         byte[] report = failure == null
                 ? new byte[0]

@@ -36,7 +36,7 @@ public record StoredRecord(
         UNDO,
         /** The outcome of the run. */
         END,
-        /** The time that the body has read after this position. */
+        /** The clock time that the body has read after the step or wait at this position. */
         CLOCK,
         /** A wait for a message has begun. */
         AWAIT,

@@ -37,7 +37,10 @@ public record StoredRun(
     /** The prefix of the reason of a run that waits for a message. The name of the message follows it. */
     public static final String RECEIVING = "message ";
 
-    /** Returns whether enough of its owners have died without progress to suspect the run itself. */
+    /**
+     * Returns whether so many owners of this run have died without progress that the run itself may be causing the
+     * crashes.
+     */
     public boolean isSuspect() {
         return claims >= SUSPECT_CLAIMS;
     }

@@ -80,7 +80,10 @@ final class Values {
         return (Object[]) Objects.requireNonNull(decode(bytes, from));
     }
 
-    /** Returns why a result cannot be encoded. The encoder calls each value an argument. */
+    /**
+     * Returns why a result cannot be encoded. Rewords the encoder's message, which refers to every value as an
+     * argument.
+     */
     static String problemOfResult(RuntimeException failure) {
         return String.valueOf(failure.getMessage()).replaceFirst("^An argument (.*); pass data$", "it $1; return data");
     }

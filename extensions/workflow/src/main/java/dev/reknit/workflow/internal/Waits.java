@@ -39,8 +39,8 @@ final class Waits {
         if (execution.isLive()) {
             await(due, "", Workflows.class, "sleep");
         }
-        // Once the sleep is over, the next step may have begun. That step handles the cancellation, so that the step is
-        // compensated.
+        // Do not check for cancellation once the sleep is over, because an earlier execution may have begun the next
+        // step. That step handles the cancellation, so that it is compensated.
         if (!execution.isLive() || execution.now() < due) {
             execution.checkCancel();
         }
@@ -48,7 +48,8 @@ final class Waits {
     }
 
     <T> Optional<T> receive(String topic, Class<T> type, Duration timeout) {
-        // A deadline that has passed still decides which messages were in time.
+        // Keep a negative timeout, because a deadline that has passed still determines which messages were sent in
+        // time.
         long millis = timeout.isNegative()
                 ? Math.max(TimeUnit.MILLISECONDS.convert(timeout), -Execution.FOREVER_MILLIS)
                 : millis(timeout);
@@ -198,7 +199,10 @@ final class Waits {
         }
     }
 
-    /** Rounds up, so that the body's clock has reached the time for which it has waited. */
+    /**
+     * Converts a duration to milliseconds. Rounds up, so that after a wait the body's clock has reached the time for
+     * which the body waited.
+     */
     private static long millis(Duration duration) {
         long millis = Math.max(0, Math.min(TimeUnit.MILLISECONDS.convert(duration), Execution.FOREVER_MILLIS));
         return duration.isNegative() || duration.getNano() % 1_000_000 == 0 ? millis : millis + 1;

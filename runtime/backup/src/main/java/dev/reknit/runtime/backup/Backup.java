@@ -114,7 +114,7 @@ public record Backup(
         return missed.stream().map(FileNames::last).anyMatch(StoreLayout::isData);
     }
 
-    /** Matches the paths that this backup does not cover, because they were excluded or unreadable. */
+    /** Returns a predicate for the paths that this backup does not cover, because they were excluded or unreadable. */
     Predicate<String> unknown() {
         Set<String> paths = Set.copyOf(missed);
         return Exclusions.matching(excluded).or(path -> paths.contains(path) || paths.contains(FileNames.parent(path)));

@@ -25,12 +25,15 @@ final class BackupFolder extends ReadFolder {
     private final ChunkReader reader;
     private final String place;
 
-    /** Null to read every chunk from the repository. */
+    /** The store's own files, from which chunks are read if possible; null to read every chunk from the repository. */
     private @Nullable Folder original;
 
     private long lastKnownPack;
 
-    /** The most recently read chunks. A view of a store reopens a pack of objects for each of its blocks. */
+    /**
+     * The most recently read chunks. They are cached because a view of a store reopens a pack of objects for each block
+     * of that pack.
+     */
     private final Map<ChunkId, byte[]> cached = new LinkedHashMap<>(16, 0.75F, true);
 
     private long cachedBytes;

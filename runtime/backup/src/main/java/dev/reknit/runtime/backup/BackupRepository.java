@@ -185,8 +185,8 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /**
-     * Marks this location as a repository on purpose, so that clients which {@linkplain #expect expect} another
-     * repository accept it.
+     * Marks this location as a deliberately created repository, so that clients which {@linkplain #expect expect}
+     * another repository accept this one.
      */
     public void initialize() {
         attempt("initialize the repository", () -> {
@@ -206,7 +206,9 @@ public final class BackupRepository implements AutoCloseable {
         return backUp(Locations.path(source), own(), options);
     }
 
-    /** Matches the repository's own folder, which may lie within a folder that is backed up. */
+    /**
+     * Returns a predicate that matches the repository's own folder, which may lie within a folder that is backed up.
+     */
     private Predicate<Path> own() {
         if (!(folder instanceof DiskFolder || folder instanceof ReadOnlyFolder)) {
             return any -> false;

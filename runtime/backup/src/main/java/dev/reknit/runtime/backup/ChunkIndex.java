@@ -145,7 +145,7 @@ final class ChunkIndex {
                 .toList();
     }
 
-    /** Returns the damage of the packs that were left out, by their numbers. */
+    /** Returns a description of the damage for each pack that was left out of this index, by pack number. */
     Map<Long, String> damage() {
         return shared.damage;
     }
@@ -159,8 +159,8 @@ final class ChunkIndex {
     }
 
     /**
-     * Returns the location of a chunk. Also searches under other keys, because backups that predate ids share chunks
-     * across keys.
+     * Returns the location of a chunk. Also searches under other keys, because backups in the older format without ids
+     * share chunks across keys.
      */
     @Nullable
     Place place(ChunkId id) {

@@ -96,7 +96,10 @@ final class ChunkReader implements AutoCloseable {
         return piece;
     }
 
-    /** Returns the compression of the chunk last read from a pack, so that a copy needs no other library. */
+    /**
+     * Returns the compression method of the chunk last read from a pack. Copying the chunk with the same method needs
+     * no additional compression library.
+     */
     Function<byte[], PackedRecord> packing(long pack) throws IOException {
         return pack(pack).wasZstandard() ? PackedRecord::fastest : PackedRecord::of;
     }

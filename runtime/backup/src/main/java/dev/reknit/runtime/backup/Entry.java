@@ -56,7 +56,8 @@ record Entry(
     }
 
     /**
-     * Returns this entry with ordinary attributes. For a file of a store, the attribute fields hold positions instead.
+     * Returns a copy of this entry that is private to its owner, with the owner and modification time of the given
+     * folder. This is needed for a file of a store, whose attribute fields hold log positions instead of attributes.
      */
     Entry privateIn(Entry folder) {
         return new Entry(

@@ -12,9 +12,9 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 
 /**
- * Converts between paths and strings whatever the locale. A name on Unix is a sequence of bytes, which the JDK decodes
- * with loss; only the URI of a path preserves them. Here they are read as UTF-8, and each byte that is not valid there
- * becomes a lone surrogate from U+DC80 on.
+ * Converts between paths and strings, independently of the locale. A file name on Unix is a sequence of bytes, which
+ * the JDK decodes with loss; only the URI of a path preserves the bytes. This class decodes them as UTF-8, and maps
+ * each byte that is not valid UTF-8 to a lone surrogate from U+DC80 on.
  */
 final class FileNames {
     private static final int ESCAPE = 0xDC00;

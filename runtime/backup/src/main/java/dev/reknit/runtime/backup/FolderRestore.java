@@ -100,8 +100,8 @@ final class FolderRestore {
         }
 
         /**
-         * Returns whether a new file in this folder already gets the right owners. It gets the same owners as the new
-         * folder did, which saves looking them up.
+         * Returns whether a file created in this folder gets the user and group of the entry by default. A new file
+         * gets the same owners as the new folder did, so they need not be looked up.
          */
         boolean givesOwnersOf(Entry file) {
             return created != null
@@ -198,8 +198,8 @@ final class FolderRestore {
     }
 
     /**
-     * Accepts a failure to set the attributes of a volume's root folder, which often belongs to the user root. The
-     * folder may keep its attributes, unless that would expose files.
+     * Accepts a failure to set the attributes of a volume's root folder, which often belongs to the superuser. The
+     * folder may keep its current attributes, unless they would expose files.
      */
     private void checkIsVolume(Path folder, Entry entry, FileSystemException refused) throws IOException {
         FileAttributes.Found now = FileAttributes.read(folder, "");
@@ -211,7 +211,8 @@ final class FolderRestore {
     }
 
     /**
-     * Reads the backup of each replaced store once before anything is changed, because a store is replaced as a whole.
+     * Verifies the backup of each store that is to be replaced, by reading it before anything is changed. This is
+     * needed because a store is replaced as a whole.
      */
     private void verifyReplacedStores() throws IOException {
         for (Entry each : entries) {

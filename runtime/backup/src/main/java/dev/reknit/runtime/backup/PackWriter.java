@@ -64,7 +64,7 @@ final class PackWriter implements AutoCloseable {
         void take(ChunkId id) throws IOException;
     }
 
-    /** A hashed and compressed chunk. It has no record if the repository already has it. */
+    /** A hashed and compressed chunk. The record is null if the repository already contains the chunk. */
     private record Made(ChunkId id, int length, @Nullable PackedRecord record) {}
 
     private record Turn(@Nullable FutureTask<Made> piece, int bytes, Taker taker) {}
@@ -202,7 +202,7 @@ final class PackWriter implements AutoCloseable {
         }
     }
 
-    /** Discards the chunks that are in no finished pack. The index still lists them. */
+    /** Discards the chunks that are not in a finished pack. The index still lists the discarded chunks. */
     @Override
     public void close() throws IOException {
         for (Turn each : turns) {

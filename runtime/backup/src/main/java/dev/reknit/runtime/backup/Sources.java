@@ -171,7 +171,10 @@ final class Sources {
                         !each.mark().path().isEmpty() && (isCopy || each.mark().id() != storeId));
     }
 
-    /** A named backup may be of a former store; retention leaves it alone. */
+    /**
+     * Returns whether a backup has no source id, and may be continued by the store with the given id. A named backup
+     * qualifies even if it is of a former store, because retention never deletes it.
+     */
     private boolean predatesIds(Manifest manifest, long storeId) throws IOException {
         if (!manifest.origin().id().isEmpty()) {
             return false;

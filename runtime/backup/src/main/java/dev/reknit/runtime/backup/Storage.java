@@ -37,14 +37,17 @@ final class Storage {
         return catalog;
     }
 
-    /** Prepares for a change. A killed process may have left a partial file, or one whose name is not durable yet. */
+    /**
+     * Prepares the repository for writing. Discards partial files and syncs the folder, because a killed process may
+     * have left a partial file, or a file whose name is not durable yet.
+     */
     void recover() throws IOException {
         BackupFileWriter.discard(folder, BackupFile.PACK);
         BackupFileWriter.discard(folder, BackupFile.BACKUP);
         folder.sync();
     }
 
-    /** Returns the view for the current key. */
+    /** Returns the chunk index for the current key. */
     ChunkIndex index() throws IOException {
         ChunkIndex known = index;
         if (known == null) {

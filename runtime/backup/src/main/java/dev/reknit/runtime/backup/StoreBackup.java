@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Backs up a store that may be in use, and verifies the copy by reading it back. Immutable files that an earlier backup
- * has are taken from there, so local damage to them does not propagate. From a remote repository, only the new chunks
- * are read back; {@link BackupRun} samples the others.
+ * contains are taken from that backup, so local damage to them does not propagate. From a remote repository, only the
+ * new chunks are read back; {@link BackupRun} samples the others.
  */
 final class StoreBackup {
     private static final int HEADER = 128;

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A {@linkplain BackupOptions#withProgress progress listener} that limits the rate at which a backup reads, and so
- * leaves disk and processors to the application. Not thread-safe.
+ * leaves disk and processor capacity for the application. Not thread-safe.
  */
 public final class Throttle implements Consumer<BackupProgress> {
     private final LongSupplier bytesPerSecond;

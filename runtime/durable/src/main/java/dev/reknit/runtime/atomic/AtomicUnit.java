@@ -207,7 +207,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Records a nested call that has failed after updating rows. Its objects stay changed, as its rows do.
+     * Records a nested call that has failed after updating rows. Neither its objects nor its rows are rolled back.
      *
      * @hidden Internal; not part of the API.
      */

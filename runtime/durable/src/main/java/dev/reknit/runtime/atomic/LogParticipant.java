@@ -17,8 +17,8 @@ public interface LogParticipant extends Participant {
     long position();
 
     /**
-     * Reports that the deciding transaction itself commits the log up to {@link #position}, so that there is nothing to
-     * wait for.
+     * Reports that the deciding transaction itself commits the log up to {@link #position}, so that this participant
+     * need not wait for the log to become durable.
      */
     void commitsWithDecision();
 

@@ -48,13 +48,13 @@ public interface Participant {
     void decide(AtomicUnit unit, List<Participant> prepared);
 
     /**
-     * Waits until its decision is durable.
+     * Waits until this participant's decision is durable.
      *
      * @throws RuntimeException if the outcome is unknown
      */
     void awaitDecision(AtomicUnit unit);
 
-    /** Phase two: commits its prepared part. Does not throw. */
+    /** Phase two: commits this participant's prepared part. Does not throw. */
     void finish(AtomicUnit unit);
 
     /**
@@ -65,7 +65,7 @@ public interface Participant {
         return false;
     }
 
-    /** Rolls back its part, prepared or not. Does not throw. */
+    /** Rolls back this participant's part, whether or not it is prepared. Does not throw. */
     void takeBack(AtomicUnit unit);
 
     /**

@@ -348,7 +348,7 @@ public final class BackupSchedule {
         return target;
     }
 
-    /** Returns why the last backup failed; empty if it did not. */
+    /** Returns why the last backup failed; empty if it did not fail. */
     public String lastFailure() {
         return lastFailure;
     }
@@ -370,7 +370,7 @@ public final class BackupSchedule {
     /** Called at shutdown, after the last checkpoints are written. */
     public void end() {
         hurries = true;
-        // An application that never runs long enough for its schedule makes the overdue backup now.
+        // If the application has not run long enough for a scheduled backup, make any overdue backup now.
         Duration period = atEnd ? Duration.ZERO : openedAt >= 0 ? every : null;
         if (period != null && !closed) {
             try {

@@ -167,7 +167,7 @@ public final class Delivery<T> {
         } catch (InterruptedException kept) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException late) {
-            // tellLeft reports the remaining messages.
+            // The method tellLeft reports any messages that remain undelivered.
         }
     }
 
@@ -220,7 +220,8 @@ public final class Delivery<T> {
     }
 
     /**
-     * Records an outcome. Keeps waiting during long atomic calls, because a delivery that is not recorded is repeated.
+     * Records the outcome of a delivery. Keeps waiting for the object's lock during long atomic calls, because a
+     * delivery that is not recorded would be repeated.
      */
     private void record(Runnable outcome) {
         while (true) {
@@ -233,7 +234,7 @@ public final class Delivery<T> {
         }
     }
 
-    /** Returns the next message once its call is committed and durable; null if none is due. */
+    /** Returns the next message once the call that added it is committed and durable; null if no message is due. */
     private @Nullable T next() {
         if (paused) {
             return null;

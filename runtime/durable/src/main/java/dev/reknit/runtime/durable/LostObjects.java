@@ -135,7 +135,7 @@ public final class LostObjects {
 
     private List<Identity> find() {
         Set<Identity> needFiles = new LinkedHashSet<>(directory.all().keySet());
-        // Only damage leaves a declaration without the object's creation, its files or its entry in a pack.
+        // Only damage can leave an object declared in the log without a creation record, files or an entry in a pack.
         if (index.access() != null && !index.access().lostRecords().isEmpty()) {
             index.log().names((name, key) -> needFiles.add(new Identity(name, key)));
             needFiles.removeAll(renamed);

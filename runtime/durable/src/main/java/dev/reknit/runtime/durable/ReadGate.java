@@ -64,7 +64,7 @@ public final class ReadGate {
      */
     private boolean replicated;
 
-    /** {@code body} takes the object and an array of arguments. */
+    /** A read-only method with its gate. The handle {@code body} takes the object and an array of arguments. */
     private record Reader(CheckpointGate gate, MethodHandle body) {}
 
     private ReadGate(MethodHandles.Lookup lookup) {
@@ -142,8 +142,8 @@ public final class ReadGate {
     }
 
     /**
-     * Calls a method once the object includes every call that has returned in any process, and excludes other calls
-     * meanwhile.
+     * Calls a method once the object reflects every call that has returned in any process. Other calls are excluded
+     * while the method runs.
      *
      * @param method the name and descriptor of the method that has the body
      * @throws dev.reknit.NoQuorumException if the other members cannot be reached

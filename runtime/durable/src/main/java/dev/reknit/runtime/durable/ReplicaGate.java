@@ -50,7 +50,7 @@ public final class ReplicaGate {
     /** The number of the replica that this thread is constructing. */
     private static final ThreadLocal<@Nullable Integer> CONSTRUCTED = new ThreadLocal<>();
 
-    /** Set from just before the call of a replica's constructor to its first instruction. */
+    /** Set from just before a replica's constructor is called until the first instruction of that constructor. */
     private static final ThreadLocal<@Nullable Boolean> REPLICA_IS_NEXT = new ThreadLocal<>();
 
     private final MethodHandles.Lookup lookup;

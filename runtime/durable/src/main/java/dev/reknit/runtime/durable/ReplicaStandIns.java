@@ -82,8 +82,8 @@ public final class ReplicaStandIns {
     }
 
     /**
-     * Loads the class that a state names. Initializes the class only if it is annotated for this store, whichever class
-     * the state names.
+     * Loads the class that a saved state names. The class is initialized only if it is annotated for this store, so a
+     * state cannot cause an arbitrary class to be initialized.
      */
     private Optional<DurableClass> load(Member object, byte[] state) {
         try {

@@ -160,8 +160,8 @@ public final class StoreRestore {
     }
 
     /**
-     * Refuses a moment if damage has destroyed records before it, unless the backup that precedes the moment lacks
-     * those records too.
+     * Refuses to restore to a moment if damage has destroyed journal records before that moment, unless the backup that
+     * precedes the moment lacks those records too.
      */
     private void requireComplete(Archive archive, Timeline timeline) {
         NavigableMap<Long, Long> lost = new TreeMap<>(timeline.lostRecords().headMap(timeline.last(), true));
@@ -204,7 +204,7 @@ public final class StoreRestore {
         if (timeline.erasures().values().stream().anyMatch(each -> each > from && each <= timeline.last())) {
             ErasedObjects.eraseAgain(folder, keys);
         }
-        // A later deletion has erased the records that lead to the moment.
+        // The restore is not exact if a later deletion has erased records that lead up to the restored moment.
         isExact = timeline.erasures().entrySet().stream()
                 .noneMatch(each -> each.getValue() > from
                         && (each.getKey() == 0

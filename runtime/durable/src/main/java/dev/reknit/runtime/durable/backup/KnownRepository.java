@@ -19,7 +19,8 @@ public final class KnownRepository {
     private final String prefix;
 
     /**
-     * For a temporary store, whose folder is deleted after each backup, the file to use instead of a file in the store.
+     * The file that holds the repository's id for a temporary store, whose folder is deleted after each backup. Null if
+     * the id is kept in the store's own folder.
      */
     private final @Nullable Path beside;
 

@@ -3,7 +3,8 @@ package dev.reknit.runtime.durable.changes;
 /**
  * The saved state that the next record of an object builds on. Guarded by the object's lock, unless stated otherwise.
  *
- * <p>While a checkpoint file is being written, records build on the state before it, since the write may fail.
+ * <p>While a checkpoint file is being written, records still build on the previous saved state, since the write may
+ * fail.
  */
 public final class Baseline {
     /** Stands for no position. */
@@ -24,7 +25,7 @@ public final class Baseline {
 
     private volatile State state = State.DETACHED;
 
-    /** {@link #NONE} unless the state is {@code SAVED}. */
+    /** The position of the saved state; {@link #NONE} unless the state is {@code SAVED}. */
     private long position = NONE;
 
     /** The position of a durable checkpoint file, until {@link #adoptFile} adopts the file. */

@@ -93,7 +93,7 @@ public final class CallChanges implements ChangedObjects {
         }
     }
 
-    /** Reads the entries from a mark on; returns whether they have a change. */
+    /** Reads the undo log entries from index {@code from} on, and returns whether they contain a change. */
     public boolean read(Source of, UndoLog log, int from) {
         use(of);
         any = false;
@@ -210,7 +210,7 @@ public final class CallChanges implements ChangedObjects {
         }
         if (Keeper.isShared(marked)) {
             if (table.isKnown(marked)) {
-                // The part has returned to this state, or the call has changed it in its new owner.
+                // Either the part has returned to this state, or the call has changed it while another object owns it.
                 pending.outsideWrites().addShared(marked);
                 any = true;
             }

@@ -33,7 +33,8 @@ public final class ChangedParts implements ChangedObjects {
     private int size;
 
     /**
-     * All changes, as long as they fit into this small structure. {@link #objects} is {@link #NONE} during that time.
+     * Holds all changes as long as they fit into this small structure. Until they no longer fit, {@link #objects} is
+     * {@link #NONE}.
      */
     private @Nullable FewChanges few;
 
@@ -178,7 +179,7 @@ public final class ChangedParts implements ChangedObjects {
                 && indexes.size() > Math.min(MAX_SIZE / 16, Array.getLength(collection) / 32);
     }
 
-    /** Returns the union, which is one of the two sets. */
+    /** Merges two sets and returns their union. The result is either this set or {@code others}, not a copy. */
     ChangedParts merge(ChangedParts others) {
         if (isEmpty()) {
             return others;

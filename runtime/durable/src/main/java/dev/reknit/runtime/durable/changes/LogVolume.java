@@ -29,7 +29,10 @@ public final class LogVolume {
 
     private volatile long stateBytes;
 
-    /** The size of the last whole state in the journal, if that is newer than the last file. */
+    /**
+     * The size of the last copy of the whole state in the journal, if that copy is newer than the last checkpoint file;
+     * otherwise 0.
+     */
     private volatile long imageBytes;
 
     private long bytes;
@@ -57,14 +60,14 @@ public final class LogVolume {
         imageBytes = size;
     }
 
-    /** Returns whether the state and the changes since are small enough for a pack. */
+    /** Returns whether the state and the changes logged since it was saved are small enough for a pack. */
     public boolean isSmall() {
         return stateBytes() < PACKED_BYTES && bytes < 4L * PACKED_BYTES;
     }
 
     /**
-     * Returns whether the whole state should be logged again, because loading the object would read much more than its
-     * size.
+     * Returns whether the whole state should be logged again, because loading the object would read many more bytes
+     * than the state has.
      */
     public boolean needsImage() {
         return bytes + records * RECORD_OVERHEAD > 3 * stateBytes() + IMAGE_SLACK;

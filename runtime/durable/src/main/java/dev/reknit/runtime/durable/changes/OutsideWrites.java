@@ -29,7 +29,7 @@ final class OutsideWrites {
      */
     private volatile boolean any;
 
-    /** Changed parts that the state may have given to another durable object. Guarded by this. */
+    /** Changed parts that may have moved from this state to another durable object. Guarded by this. */
     private Set<Object> shared = Set.of();
 
     private volatile boolean anyShared;
@@ -106,7 +106,7 @@ final class OutsideWrites {
         return taken;
     }
 
-    /** Removes all objects and entries, and passes them on. */
+    /** Removes all queued objects and entries, and passes them to the given consumers. */
     void drain(Consumer<Object> objects, BiConsumer<Object, @Nullable Object> entries) {
         any = false;
         for (Object each = written.poll(); each != null; each = written.poll()) {

@@ -86,7 +86,10 @@ public final class PendingChanges {
 
     // ---- reports
 
-    /** Adds a part that was changed, but not by a call on this object; notifies other objects that may have it. */
+    /**
+     * Adds a part that was changed, but not by a call on this object. Also notifies the other durable objects that may
+     * contain the part.
+     */
     public void found(Object part) {
         if (!(part instanceof Marked) && !changed.has(part)) {
             keeper.notifyOthers(part);
@@ -181,7 +184,7 @@ public final class PendingChanges {
         markPossiblyUnlogged();
     }
 
-    /** Notes that the journal may lack a change, which the next record will show. */
+    /** Notes that the journal may lack a change. Encoding the next record will show whether it does. */
     void markPossiblyUnlogged() {
         if (unlogged != Unlogged.IN_MEMORY) {
             unlogged = Unlogged.IN_MEMORY;
@@ -235,7 +238,7 @@ public final class PendingChanges {
         return changed;
     }
 
-    /** Returns the changes that only the journal has. */
+    /** Returns the changes that are in the journal, but not yet in a checkpoint file. */
     ChangedParts logged() {
         return logged;
     }
@@ -268,7 +271,7 @@ public final class PendingChanges {
         }
     }
 
-    /** Notes that the journal has the changes that seemed to be only in memory. */
+    /** Notes that the journal does contain the changes that were marked as being only in memory. */
     void forgetUnlogged() {
         UNLOGGED.compareAndSet(this, Unlogged.IN_MEMORY, Unlogged.NONE);
     }
@@ -280,7 +283,10 @@ public final class PendingChanges {
         }
     }
 
-    /** Notes a journal record with all changes, for which the given objects were encoded. */
+    /**
+     * Notes that a journal record with all pending changes was written. {@code encoded} lists the objects that were
+     * encoded for that record.
+     */
     void committed(List<Object> encoded) {
         logged.add(changed);
         logged.add(encoded);

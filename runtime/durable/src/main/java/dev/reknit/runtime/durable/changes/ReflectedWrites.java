@@ -17,13 +17,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when one state is {@linkplain Audit audited} for writes by reflection, which bypass all barriers.
+ * Decides when one state is {@linkplain Audit audited} for writes by reflection, which bypass all write barriers.
  *
  * <p>A checkpoint replaces the calls before it, so ideally each checkpoint would be audited. But an audit takes time
  * proportional to the state. So a checkpoint is audited only if the audit is cheap, if it is the final checkpoint, or
- * if the state is <i>suspect</i>: the weaver has seen that its methods reach reflection, or an audit of any object of
- * its class has found a write. Otherwise a thread of the store audits the state later, in steps, and an event reports
- * this.
+ * if the state is <i>suspect</i>: the weaver has seen that the object's methods reach reflection, or an audit of any
+ * object of the same class has found a write. Otherwise a thread of the store audits the state later, in steps, and an
+ * event reports that the audit was deferred.
  *
  * <p>Guarded by the object's lock, unless stated otherwise.
  */
@@ -45,7 +45,7 @@ final class ReflectedWrites {
     private final WatchList watchList;
     private final StateBinding binding;
 
-    /** The work of the last audit; a lower bound if that was abandoned. */
+    /** The amount of work that the last audit took; a lower bound if that audit was abandoned. */
     private long work;
 
     /** The number of journaled calls at the last audit that was made in one step. */
@@ -73,7 +73,9 @@ final class ReflectedWrites {
         this.binding = binding;
     }
 
-    /** Audits the state for a checkpoint file; {@code last} if the object is released afterwards. */
+    /**
+     * Audits the state before a checkpoint file is written. {@code last} is true if the object is released afterwards.
+     */
     void beforeFile(boolean last) {
         if (isSuspect() || allowsFallbacks()) {
             auditNowOrLater(last || isSuspect() ? ALL : SMALL, this::foundReflected);

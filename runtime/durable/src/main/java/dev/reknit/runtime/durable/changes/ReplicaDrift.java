@@ -9,7 +9,10 @@ public final class ReplicaDrift {
     /** Whether the other replicas have also executed the running call. */
     private boolean repeated;
 
-    /** Whether this replica runs a call of the proxy, so that comparisons find the changes of that call. */
+    /**
+     * Whether this replica is executing a call made on the proxy, so that any changes that comparisons find are
+     * attributed to that call.
+     */
     private boolean leading;
 
     /** Notes a change of this replica alone. Called by any thread. */

@@ -230,7 +230,8 @@ public final class UnsavedState implements ObjectTable.Listener {
     }
 
     /**
-     * Finds the changes that were made since the last call, as far as a call can afford, and notifies the listener.
+     * Finds the changes that were made since the last call, using only the comparisons that are cheap enough to precede
+     * a call, and notifies the listener.
      *
      * @return whether a caller holds an object that may be a new part
      */
@@ -248,7 +249,7 @@ public final class UnsavedState implements ObjectTable.Listener {
         return anyNew;
     }
 
-    /** Compares the watched parts while no call comes, and notifies the listener of changes. */
+    /** Compares the watched parts while the object is idle, and notifies the listener of changes. */
     public void compareWhileIdle() {
         List<Object> differing = new ArrayList<>();
         if (!binding.mode().replaysCalls()) {
@@ -446,7 +447,8 @@ public final class UnsavedState implements ObjectTable.Listener {
     }
 
     /**
-     * Runs all mechanisms to find the changes since the last file, and returns whether there are any.
+     * Runs all detection mechanisms to find the changes since the last checkpoint file, and returns whether there are
+     * any.
      *
      * @param last whether the object is released afterwards
      * @param logsFirst whether the changes are committed to the journal before the file is encoded
@@ -551,7 +553,10 @@ public final class UnsavedState implements ObjectTable.Listener {
         }
     }
 
-    /** Notes that a file could not be encoded or written, so that the next one has its changes. */
+    /**
+     * Notes that a checkpoint file could not be encoded or written, so that the next file includes the changes that
+     * this one would have contained.
+     */
     public void fileFailed(ChangedParts taken, List<Object> encoded) {
         pending.fileFailed(taken, encoded);
         verifications.setFile(null);
@@ -629,14 +634,15 @@ public final class UnsavedState implements ObjectTable.Listener {
         return baseline().isSaved();
     }
 
-    /** Returns whether an object is reachable from the durable one. Takes time proportional to the state. */
+    /** Returns whether an object is reachable from the durable object. Takes time proportional to the state. */
     public boolean has(Object part) {
         Object self = object().object();
         return self != null && table.reaches(self, part);
     }
 
     /**
-     * Returns whether a changed object may be a part, because it was one once, or because the state was never saved.
+     * Returns whether a changed object may be a part of this state, either because it has been a part before, or
+     * because the state was never saved.
      */
     public boolean mayHave(Object object) {
         return !hasCheckpoint() || table.isKnown(object);
@@ -647,7 +653,7 @@ public final class UnsavedState implements ObjectTable.Listener {
         return !hasCheckpoint() || (table.isKnown(copied) && table.isChanged(copied, true));
     }
 
-    /** Returns whether a part has entered the state with the record whose outcome is still open. */
+    /** Returns whether a part was added to the state by the journal record whose outcome is not yet known. */
     public boolean isNew(Object part) {
         return part instanceof Marked marked
                 && !CopyRules.isCopied(part)
