@@ -54,7 +54,10 @@ import java.util.stream.Stream;
  * </ul>
  */
 final class GraphSnapshot extends Several {
-    /** Stops the passes if keys return a different hash code each time. No known case needs more than four. */
+    /**
+     * Limits the number of restore passes, in case a key returns a different hash code each time. No known case needs
+     * more than four passes.
+     */
     private static final int MAX_PASSES = 100;
 
     private final List<Saved<?, ?>> independent = new ArrayList<>();
@@ -171,7 +174,8 @@ final class GraphSnapshot extends Several {
             before = written;
             Collections.reverse(asking);
         }
-        // The last pass may have called overridden mutators again.
+        // Restore the independent objects once more, since the last pass may have changed them by calling overridden
+        // mutators.
         repair(independent, new HashSet<>());
         return damages();
     }
@@ -185,7 +189,9 @@ final class GraphSnapshot extends Several {
         return any;
     }
 
-    /** Returns a snapshot of only the dependent objects, except the given ones. */
+    /**
+     * Returns a snapshot of the objects whose contents depend on other objects, excluding the objects in the given set.
+     */
     GraphSnapshot tablesBut(Set<Object> others) {
         return new GraphSnapshot(
                 asking.stream().filter(each -> !others.contains(each.object())).toList(), List.of(), 0);

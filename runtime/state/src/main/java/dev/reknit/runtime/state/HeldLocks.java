@@ -113,7 +113,7 @@ public abstract class HeldLocks {
         hasLimit = false;
     }
 
-    /** Sets how long a call may wait for a lock, unless an enclosing call has done so. */
+    /** Sets how long a call may wait for a lock, unless an enclosing call has already set that timeout. */
     final void limit(long nanos) {
         if (!hasLimit) {
             limitNanos = nanos;
@@ -194,7 +194,7 @@ public abstract class HeldLocks {
                             + " long. Put @Retry on the atomic method, or raise its @Atomic(lockTimeout)");
                 }
                 try {
-                    // Wakes up regularly, since a call may take the lock next.
+                    // Wait only briefly and check the owner again, since a call may take the lock next.
                     if (lock.tryLock(1, TimeUnit.MILLISECONDS)) {
                         break;
                     }
@@ -210,7 +210,7 @@ public abstract class HeldLocks {
         }
     }
 
-    /** Keeps an object that is about to be locked reachable until the unit ends. */
+    /** Keeps an object reachable until the transaction ends. Called before the object is locked. */
     final void retain(Object object, InstanceLock lock) {
         if (!lock.isHeldByCurrentThread()) {
             retained.add(object);

@@ -238,7 +238,7 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    /** The lock of an object; the same for each call. */
+    /** Returns the lock of an object. Every call with the same object returns the same lock. */
     public static InstanceLock of(Object object) {
         if (object instanceof Tracked tracked) {
             InstanceLock lock = tracked.reknit$lock();

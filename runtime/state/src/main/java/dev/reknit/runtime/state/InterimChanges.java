@@ -36,7 +36,10 @@ final class InterimChanges {
         log.renewEpoch();
     }
 
-    /** Returns whether a nested replayable call has run, and this thread is not currently inside such a call. */
+    /**
+     * Returns whether the thread is between replayable calls: a nested replayable call has already run, and none is
+     * running now.
+     */
     boolean isBetweenRepeatables() {
         return reported != IDLE && !log.isInRepeatable() && log.redo() == null;
     }

@@ -46,7 +46,7 @@ final class JdkContents {
         return isData && !isService && overrides(type, "toString") ? object.toString() : null;
     }
 
-    /** Returns whether a class replaces a method of {@link Object} that has no parameters. */
+    /** Returns whether a class overrides the named parameterless method of {@link Object}. */
     static boolean overrides(Class<?> type, String method) {
         try {
             return type.getMethod(method).getDeclaringClass() != Object.class;

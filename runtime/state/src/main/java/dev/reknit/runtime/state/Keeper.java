@@ -86,7 +86,10 @@ public abstract class Keeper {
 
     private long highest;
 
-    /** A one-entry cache: the id of a keeper that no longer exists, whose objects can be claimed freely; or 0. */
+    /**
+     * Caches the id of one keeper that no longer exists, so that its objects can be claimed without a lookup; 0 if no
+     * id is cached.
+     */
     private long gone;
 
     private volatile boolean sharesUnmarked;
@@ -182,7 +185,8 @@ public abstract class Keeper {
     }
 
     /**
-     * Returns the keeper of a claim if it is not this keeper, is in use, and has numbered the object; otherwise null.
+     * Returns the keeper that a claim identifies, provided that it is another keeper, is in use, and has assigned a
+     * number to the object; otherwise returns null.
      */
     private @Nullable Keeper otherOwner(long claim) {
         long other = keeper(claim);
@@ -623,7 +627,10 @@ public abstract class Keeper {
         return LOCKS[object.getClass().hashCode() & (LOCKS.length - 1)];
     }
 
-    /** Converts between a mark and the claim in it, in both directions, and drops the flags. */
+    /**
+     * Decodes a mark to the claim (keeper id and object number) that it holds, or encodes a claim as a mark; the
+     * operation is its own inverse. The result has no flags.
+     */
     private static long bound(Marked object, long mark) {
         long bits = mark & ~FLAGS;
         return (bits & NUMBERS) == 0 ? bits : bits ^ (System.identityHashCode(object) * GOLDEN_RATIO >>> FLAG_BITS);

@@ -13,7 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 final class LargeCopies {
     private static final int LARGE = 10_000;
 
-    /** Bounds the memory for remembering warnings; further places are not reported. */
+    /**
+     * Limits the memory used to remember past warnings. Once this many warnings were published, no further ones are.
+     */
     private static final int MAX_REPORTS = 1_000;
 
     private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
@@ -29,7 +31,7 @@ final class LargeCopies {
         return size >= LARGE ? size : 0;
     }
 
-    /** Publishes the warning, unless this place was already reported. */
+    /** Publishes the warning, unless one was already published for this method and path. */
     static void tell(Site site, ObjectPath part, int elements) {
         Environment environment = Environment.current();
         if (environment.wants(Event.StateCopied.class)

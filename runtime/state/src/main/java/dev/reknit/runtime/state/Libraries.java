@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * of every checkpointed class. Thread-safe.
  */
 final class Libraries {
-    /** Second segments of package names that many organizations share. */
+    /**
+     * The second segments of package names that many organizations share, such as {@code github} in
+     * {@code io.github.acme}.
+     */
     private static final Set<String> SHARED = Set.of(
             "ac",
             "apache",
@@ -75,7 +78,7 @@ final class Libraries {
 
     private Libraries() {}
 
-    /** Counts the top-level packages of a checkpointed class as the application's. */
+    /** Registers the top-level packages of a checkpointed class as belonging to the application. */
     static void addApplication(Class<?> type) {
         APPLICATIONS.add(packagesOf(type.getName(), '.'));
     }

@@ -57,7 +57,7 @@ record LockOwner(long waitsFor, @Nullable String lock, String text) {
         return (object.getClass().getName() + '@' + Integer.toHexString(System.identityHashCode(object))).equals(lock);
     }
 
-    /** Initialized only when a call first has to wait for a while. */
+    /** Holds the thread bean, so that the bean is loaded only when a call first has to wait for a while. */
     private static final class Bean {
         static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     }

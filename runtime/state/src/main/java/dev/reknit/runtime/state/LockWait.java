@@ -29,7 +29,10 @@ final class LockWait {
     /** The delay before the first deadlock check. It doubles after each check. */
     private static final long FIRST_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** The first delay for a thread that holds the object's monitor, since other threads may be waiting for it. */
+    /**
+     * The delay before the first deadlock check if this thread holds the object's monitor. It is short, since other
+     * threads may be waiting for that monitor.
+     */
     private static final long FIRST_LOOK_WITH_MONITOR_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * first access. A thread has one instance per nesting depth, and reuses it.
  */
 final class LogScope extends Scope {
-    /** The maximum number of references that are worth scanning in order to drop one redundant reference. */
+    /** Redundant entries are dropped if that takes a scan of at most this many references per dropped reference. */
     private static final int WORTH = 4;
 
     private final UndoLog log;
@@ -57,13 +57,13 @@ final class LogScope extends Scope {
     /** Remembers the parameters that were already searched, since a lambda gets the same ones repeatedly. */
     private @Nullable Wrappers wrappers;
 
-    /** The touches of this scope; null until the first object is touched. */
+    /** The copies of objects that this scope has passed to code without barriers; null until there is one. */
     private @Nullable ScopeTouches touches;
 
     /** In verification mode, the state that a rollback must restore; otherwise null. */
     private @Nullable List<DeepCopy> expected;
 
-    /** The failure of that verification, which is thrown when the scope has ended. */
+    /** The error from verifying a rollback, or null. It is thrown when the scope has ended. */
     private @Nullable AssertionError unverified;
 
     LogScope(UndoLog log, int depth) {
@@ -356,12 +356,12 @@ final class LogScope extends Scope {
                 withTouches(ScopeTouches::report);
                 withTouches(ScopeTouches::retainReported);
             } catch (VirtualMachineError exhausted) {
-                // Ignored: the scope must end. Replay repeats the unreported change; checkpoints compare to find it.
+                // Ignored, since the scope must end. Replay repeats the unreported change; checkpoints detect it.
             }
         }
     }
 
-    /** Pauses the undo log, because comparing may call application methods, whose writes must not be recorded. */
+    /** Runs an action on the touches with the log paused, since comparing may call application code that writes. */
     private void withTouches(Consumer<ScopeTouches> action) {
         ScopeTouches own = touches;
         if (own != null) {
@@ -620,7 +620,8 @@ final class LogScope extends Scope {
         if (touches != null && depth > 0) {
             withTouches(own -> own.rolledBack(touched));
             if (isCommitPoint()) {
-                // A restored object needs a touch from before its copy only if keep() passes that copy on.
+                // A touch made before a restored object was copied is needed only if keep() passes that copy to the
+                // enclosing scope.
                 touches().all().removeIf(each -> !each.reported && (known == null || !known.contains(each.object)));
             }
         }
@@ -719,8 +720,8 @@ final class LogScope extends Scope {
 
     /**
      * Returns whether to scan this scope for redundant entries now. If too few are redundant, the enclosing scope can
-     * drop them later; this keeps a deep recursion from taking quadratic time. The answer depends only on this scope, so
-     * it is the same at any depth of nesting.
+     * drop them later; this keeps a deep recursion from taking quadratic time. The answer depends only on this scope,
+     * so it is the same at any depth of nesting.
      *
      * @param differs whether the scope has copies or array entries, whose redundancy is not counted
      */

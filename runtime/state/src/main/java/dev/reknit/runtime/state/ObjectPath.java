@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *     element, a {@link Key} or a {@link Value}
  */
 record ObjectPath(@Nullable ObjectPath owner, Object step) {
-    /** How many steps a path shows at each end. */
+    /** The number of steps that are shown at each end of a long path. */
     private static final int SHOWN = 20;
 
     private static final int LONGEST_KEY = 40;
@@ -23,8 +23,7 @@ record ObjectPath(@Nullable ObjectPath owner, Object step) {
     record Value(@Nullable Object key) {}
 
     /**
-     * The path, such as {@code Cart.items[3].prices["EUR"]}; the middle of a very long one is left
-     * out.
+     * Returns the path as text, such as {@code Cart.items[3].prices["EUR"]}. The middle of a very long path is omitted.
      */
     @Override
     public String toString() {

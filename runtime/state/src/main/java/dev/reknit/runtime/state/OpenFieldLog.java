@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class OpenFieldLog {
     private OpenFieldLog() {}
 
-    /** Copies an object before such a field is written within a scope. */
+    /** Copies an object before one of its unlogged fields is written within a scope. */
     public static void writing(@Nullable Object object, UndoLog log) {
         reading(object, object, log);
     }
@@ -22,7 +22,7 @@ public final class OpenFieldLog {
         reading(object, object);
     }
 
-    /** Copies an untracked value that was read from such a field within a scope. */
+    /** Copies an untracked value that was read from an unlogged field within a scope. */
     public static void reading(@Nullable Object holder, @Nullable Object value, UndoLog log) {
         if (holder instanceof Marked marked && marked.reknit$mark() != 0) {
             UndoLog.reach(value, log);
@@ -37,14 +37,14 @@ public final class OpenFieldLog {
         }
     }
 
-    /** Reports that such a field was written outside a scope. */
+    /** Reports that an unlogged field was written outside a scope. */
     public static void wrote(Object object) {
         if (object instanceof Marked marked && marked.reknit$mark() < 0) {
             Keeper.written(marked, true);
         }
     }
 
-    /** Reports that such a field was read outside a scope. */
+    /** Reports that an unlogged field was read outside a scope. */
     public static void handingOut(Object holder, @Nullable Object value) {
         if (holder instanceof Marked marked) {
             Keeper.handingOut(marked, value);

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Warns, once per class, about a part that is changed after its durable object was garbage collected. */
 final class Orphans {
-    /** Bounds the memory for remembering warnings; further classes are not reported. */
+    /** Limits the memory used to remember past warnings. Once this many classes were reported, no further ones are. */
     private static final int MAX_REPORTS = 100;
 
     private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();

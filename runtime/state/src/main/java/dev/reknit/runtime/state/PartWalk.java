@@ -32,7 +32,7 @@ final class PartWalk implements Codec.References {
     private boolean opaque;
     private long work;
 
-    /** How far from an object the code that receives it may write. */
+    /** Specifies which objects may be written by code that receives a given object. */
     enum Depth {
         /** The code may write to the object, or to the underlying object if it is a view. */
         OBJECT,
@@ -50,7 +50,7 @@ final class PartWalk implements Codec.References {
         void visit(Object object, PartLayout layout, boolean certain);
     }
 
-    /** Prepares a walk that stops at the covered objects. */
+    /** Creates a traversal that does not enter the objects in {@code covered}. */
     PartWalk(List<StateParts> owners, Depth depth, Set<Object> covered, Visitor visitor) {
         this.owners = owners;
         this.depth = depth;

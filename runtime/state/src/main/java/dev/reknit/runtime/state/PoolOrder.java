@@ -55,7 +55,7 @@ public final class PoolOrder {
 
     private PoolOrder() {}
 
-    /** Returns the order of an environment. */
+    /** Returns the instance that belongs to an environment. */
     public static PoolOrder of(Environment environment) {
         return environment.part(PoolOrder.class, unused -> new PoolOrder());
     }
@@ -76,7 +76,10 @@ public final class PoolOrder {
         return isUsed;
     }
 
-    /** Records that this thread's outermost call needs a connection, and returns its method; null outside of calls. */
+    /**
+     * Records that this thread's outermost call needs a connection. Returns the method of that call, or null if the
+     * thread is in no call.
+     */
     public static @Nullable Site noteUse() {
         CheckpointPlan plan =
                 UndoLog.isOutside() ? null : UndoLog.ofThread().scope(0).plan();

@@ -27,7 +27,7 @@ public record RandomPosition(long seed, boolean waits, int steps) {
     private static final long ADDEND = 0xB;
     private static final long MASK = (1L << 48) - 1;
 
-    /** The generator steps for two random numbers of 53 bits, each of which takes two steps. */
+    /** The number of generator steps needed for two 53-bit random numbers, at two steps each. */
     private static final int STEPS_FOR_TWO = 4;
 
     private static final int MAX_STEPS = 1 << 22;

@@ -25,7 +25,7 @@ final class Refill {
 
     /**
      * Returns whether a hash table finds each of the given elements. An element whose {@code hashCode} throws counts as
-     * found: it was added before that began to fail, and could not be added again.
+     * found: it was added while {@code hashCode} still worked, and it could not be added again now.
      */
     static boolean allFound(@Nullable Object[] elements, Predicate<@Nullable Object> in) {
         for (Object each : elements) {

@@ -6,13 +6,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of fields that reflection may write, final ones included. Writes only fields that differ, so it needs the
- * permission to change a final field only where the application has done so.
+ * The codec for fields that reflection may write, including final fields. It writes only fields that differ from their
+ * saved values, so it needs permission to change a final field only if the application has changed that field.
  */
 final class ReflectedFields extends Codec<Object, @Nullable Object[]> {
     private final Field[] fields;
 
-    /** Takes fields that were made accessible. */
+    /** Creates a codec for the given fields, which must already be accessible. */
     ReflectedFields(List<Field> fields) {
         this.fields = fields.toArray(Field[]::new);
     }

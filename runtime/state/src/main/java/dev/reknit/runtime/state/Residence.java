@@ -52,7 +52,8 @@ public interface Residence {
         }
 
         /**
-         * Runs after the last scope has closed. Throws only if the call has kept its changes, and they do not commit.
+         * Completes the call, after its last scope has closed. Throws only if the call was not rolled back and its
+         * changes cannot be committed.
          */
         void complete(boolean isRolledBack);
     }

@@ -29,7 +29,7 @@ record RestoreFailure(
         return new RestoreFailure(place, reason, cause, false);
     }
 
-    /** A part that could not be captured. */
+    /** Creates the failure for a part that could not be captured. */
     static RestoreFailure of(Unsaved part) {
         return new RestoreFailure(part.place(), part.reason(), part.cause(), true);
     }

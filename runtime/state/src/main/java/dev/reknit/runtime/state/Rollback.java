@@ -9,7 +9,7 @@ import java.util.Set;
 
 /** The progress of a rollback: how much was restored, and the failures. One instance is reused for each rollback. */
 final class Rollback {
-    /** Stops the passes if keys return a different hash code each time. */
+    /** Limits the number of rehashing passes, in case a key returns a different hash code each time. */
     private static final int MAX_PASSES = 100;
 
     private List<GraphSnapshot> snapshots = List.of();
@@ -22,7 +22,7 @@ final class Rollback {
     private final List<Runnable> toLog = new ArrayList<>(0);
     private final Map<GraphSnapshot, Damaged> damaged = new IdentityHashMap<>(0);
 
-    /** The failures of a snapshot, and those among them that no other entry can fix. */
+    /** All restore failures of a snapshot, and the subset that undoing other log entries cannot fix. */
     private record Damaged(List<RestoreFailure> all, List<RestoreFailure> lasting) {}
 
     /**
@@ -99,8 +99,8 @@ final class Rollback {
     }
 
     /**
-     * Restores failed tables again. A tree that was refilled while its keys still had the values of the failed call may
-     * have the wrong order, or too few entries. Of several copies, the oldest is used.
+     * Retries the tables that could not be restored. A tree that was refilled while its keys still had the values of
+     * the failed call may have the wrong order, or too few entries. If a table has several copies, the oldest is used.
      */
     private void restoreAgain() {
         Set<Object> older = Collections.newSetFromMap(new IdentityHashMap<>());

@@ -45,7 +45,10 @@ public abstract class Scope {
      */
     public abstract void failed(Throwable failure);
 
-    /** Rolls back a trial, without an event, and ends the scope. Returns whether everything was restored. */
+    /**
+     * Rolls back the changes of a trial call, without publishing an event, and ends the scope. Returns whether
+     * everything was restored.
+     */
     public boolean rollBack() {
         failed(new IllegalStateException("the changes were a trial"));
         return false;

@@ -58,7 +58,7 @@ final class ScopeSlot {
     @Nullable
     UndoLog active;
 
-    /** The remaining fruitless lookups before the flag is cleared; 0 while a scope is open. */
+    /** The number of further lookups that may find no log before the flag is cleared; 0 while a scope is open. */
     int patience = PATIENCE;
 
     private ScopeSlot(@Nullable Thread thread) {

@@ -72,7 +72,7 @@ final class ScopeTouches {
         coveredOwners = owners;
     }
 
-    /** Adds to the work of the walks so far, and returns the sum. */
+    /** Adds to the number of references that this scope's traversals have followed, and returns the total. */
     long spend(long more) {
         work += more;
         return work;
@@ -129,8 +129,8 @@ final class ScopeTouches {
     }
 
     /**
-     * Forgets the objects that have not changed, at the end of the scope. Other threads may change them once the lock
-     * is released, and the rollback of an enclosing scope must not undo that.
+     * Forgets the objects that have not changed. Called at the end of the scope: other threads may change these objects
+     * once the lock is released, and the rollback of an enclosing scope must not undo those changes.
      */
     void retainReported() {
         all.removeIf(each -> !each.reported);
@@ -138,8 +138,8 @@ final class ScopeTouches {
     }
 
     /**
-     * Moves touches back to the end of the log after it has shrunk, so that new entries count as newer than all
-     * touches.
+     * Limits the position of each touch to the end of the log, after the log has shrunk, so that new entries count as
+     * newer than all touches.
      */
     void limitPositions() {
         for (int i = all.size() - 1; i >= 0 && all.get(i).position > log.mark(); i--) {
@@ -183,7 +183,10 @@ final class ScopeTouches {
         return restored;
     }
 
-    /** Prepares the touches for the enclosing scope after a rollback, which may have undone older changes, too. */
+    /**
+     * Prepares the restored touches for the enclosing scope by copying their objects again. The rollback may also have
+     * undone changes that are older than the touches.
+     */
     void rolledBack(List<Touch> restored) {
         for (Touch each : restored) {
             each.before = each.now();

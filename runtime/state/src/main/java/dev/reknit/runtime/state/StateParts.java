@@ -56,12 +56,15 @@ public abstract class StateParts {
     /** Returns whether this thread is in the body of a journaled call, including one that a standby replays. */
     protected abstract boolean isInJournaledCall();
 
-    /** Whether the object logs commands, or may be replaying older ones. */
+    /**
+     * Returns whether the durable object logs its calls as commands, or may be replaying commands that were logged
+     * earlier.
+     */
     protected boolean replaysCalls() {
         return true;
     }
 
-    /** The objects behind a wrapper of the JDK, such as a synchronized list. */
+    /** Returns the objects that a JDK wrapper, such as a synchronized list, wraps. */
     protected abstract List<Object> wrappedBy(Object wrapper);
 
     /** An estimate of the number of parts. */
@@ -114,7 +117,10 @@ public abstract class StateParts {
         return Math.max(size(), searchCost);
     }
 
-    /** Accounts for the copy of an object of unknown membership; returns whether a search is due. */
+    /**
+     * Records the cost of copying an object that is not known to be inside or outside the state. Returns whether the
+     * state should now be searched.
+     */
     final boolean charge(Object object, int size, Object call) {
         Candidate candidate = candidate(object);
         if (candidate.firstCall == null) {

@@ -16,19 +16,25 @@ final class Touch {
 
     final Object object;
 
-    /** The mark of the undo log when the copy was made. */
+    /** The position of the end of the undo log when the copy was made. */
     int position;
 
     /** Whether the object is known to be a part of the state. */
     boolean certain;
 
-    /** Whether a change was reported. A checkpoint may contain it, so restoring the old contents is a change too. */
+    /**
+     * Whether a change of the object was reported. A checkpoint may contain that change, so restoring the old contents
+     * counts as a change too.
+     */
     boolean reported;
 
     /** The contents that a rollback restores. */
     List<Saved<?, ?>> before;
 
-    /** The contents at the first touch since the last journaled call within the scope; null if there was none. */
+    /**
+     * The object's contents when it was first touched after the scope's last journaled call; null if it has not been
+     * touched since that call.
+     */
     @Nullable
     List<Saved<?, ?>> recent;
 
@@ -73,7 +79,7 @@ final class Touch {
         }
     }
 
-    /** A synchronized map has to be locked while it is iterated. */
+    /** Reads the contents of an object. A synchronized map is locked while it is iterated. */
     private static <T, S> S contents(Codec<T, S> codec, T object) throws Throwable {
         if (object instanceof Hashtable
                 || (object instanceof Map && object.getClass().getName().startsWith("java.util.Collections$Sync"))) {
@@ -99,7 +105,8 @@ final class Touch {
     }
 
     /**
-     * Restores Reknit's own fields, which a copier overwrites if it copies all fields of another object to this one.
+     * Restores the object's mark and lock. Reflective code overwrites these fields if it copies all fields of another
+     * object into this one.
      */
     void restoreIdentity() {
         if (object instanceof Marked marked) {

@@ -136,7 +136,10 @@ public final class TouchLog {
         return HAS_BARRIERS.get(callee instanceof Class<?> type ? type : callee.getClass());
     }
 
-    /** Wraps a function to which a collection or stream will pass its elements, unless it has barriers itself. */
+    /**
+     * Wraps a function to which a collection or stream will pass its elements, so that each element is touched first. A
+     * function that has its own barriers is not wrapped.
+     */
     public static <T> @Nullable Consumer<T> callback(@Nullable Consumer<T> code, @Nullable UndoLog log) {
         return code == null || !needsWrapper(code, log) ? code : each -> code.accept(passed(each));
     }
@@ -194,7 +197,10 @@ public final class TouchLog {
         return code == null || !needsWrapper(code, log) ? code : each -> code.applyAsDouble(passed(each));
     }
 
-    /** Wraps the supplier of a collection that a collector fills, since it may return an existing one. */
+    /**
+     * Wraps the supplier of the collection that a collector fills, since the supplier may return an existing
+     * collection.
+     */
     public static <T> @Nullable Supplier<T> supplying(@Nullable Supplier<T> code, @Nullable UndoLog log) {
         if (code == null || log == null) {
             return code;

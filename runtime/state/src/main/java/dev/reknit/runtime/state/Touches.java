@@ -94,7 +94,9 @@ final class Touches {
         return false;
     }
 
-    /** The array behind a buffer, or the collection behind a stored view; else the object itself. */
+    /**
+     * Returns the array behind a buffer, or the collection behind a stored view. Returns any other object unchanged.
+     */
     static Object storage(Object object) {
         if (object instanceof Collection || object instanceof Map) {
             return StoredViews.sourceOf(object);
@@ -126,7 +128,10 @@ final class Touches {
         }
     }
 
-    /** Copies the part that a library's collection may be a view of. An inner object is restored with that part. */
+    /**
+     * Copies the part of the state that a library's collection may be a view of. A view that is an instance of an inner
+     * class is restored together with that part.
+     */
     void touchView(Object view) {
         Object outer = Libraries.outerOf(view);
         if (outer != null
@@ -279,7 +284,7 @@ final class Touches {
         }
     }
 
-    /** Before a rollback, finds out which of the changed objects of a scope are parts. */
+    /** Determines which of the objects that a scope has changed are parts of the state. Called before a rollback. */
     void resolve(LogScope scope) {
         List<Touch> open = new ArrayList<>(scope.touches().all());
         open.removeIf(each -> each.certain || !each.reported);

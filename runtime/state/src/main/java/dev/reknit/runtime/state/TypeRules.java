@@ -148,7 +148,7 @@ final class TypeRules {
         return Map.copyOf(RULES);
     }
 
-    /** The rule that names a class; null if none does. */
+    /** Returns the rule for the class with the given name, or null if there is none. */
     static @Nullable Rule named(String name) {
         Rule rule = RULES.get(name);
         if (rule != null) {

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public abstract class Undo {
-    // Cached results of the methods below, which are needed for each entry of each journaled call.
+    // The cached result of {@code isIn(Digested.FIELDS)}. This field and the following ones cache method results that
+    // are needed for each entry of each journaled call.
     final boolean isOfFields = isIn(Digested.FIELDS);
     final boolean isOfCollections = isIn(Digested.COLLECTIONS);
     final int apart = numbersApart();

@@ -55,7 +55,7 @@ public final class UndoLog extends EntryStack {
     /** The number of the innermost scope. */
     private long epoch;
 
-    /** The stamp that saved objects get: the higher of {@code epoch} and {@code renewed}. */
+    /** The stamp that an object gets when it is saved: the higher of {@code epoch} and {@code renewed}. */
     private long stamping;
 
     private long renewed;
@@ -68,7 +68,7 @@ public final class UndoLog extends EntryStack {
     /** A one-entry cache: the last class whose instances were found to need no copy. */
     private @Nullable Class<?> notCopied;
 
-    /** Refers to this log while a scope is open, except during a rollback. */
+    /** This thread's slot. It refers to this log while a scope is open, except during a rollback. */
     private final ScopeSlot slot;
 
     /** Set while the state is copied or restored. Application methods that run meanwhile open no scopes. */
@@ -92,13 +92,16 @@ public final class UndoLog extends EntryStack {
     /** If this log serves a class initializer, the log that the thread used before; otherwise null. */
     private @Nullable UndoLog suspended;
 
-    /** The number of class initializers that are nested within that initializer. */
+    /** The number of further class initializers that are running within the initializer that this log serves. */
     private int initializers;
 
     private final OpenScopes scopes = new OpenScopes(this);
     private final ArrayList<Runnable> afterwards = new ArrayList<>(0);
 
-    /** Null unless the outermost call has used an object of a shared store. */
+    /**
+     * The task that commits the outermost call's changes to shared stores; null unless that call has used an object of
+     * a shared store.
+     */
     Residence.@Nullable Completion completion;
 
     private final Rollback rollback = new Rollback();
@@ -195,7 +198,7 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** The stamp of an object that is saved now. */
+    /** Returns the stamp to give to an object that is saved now. */
     public long epoch() {
         return stamping;
     }
@@ -397,8 +400,8 @@ public final class UndoLog extends EntryStack {
     }
 
     /**
-     * Schedules a task that logs an entry again, once all entries of the failing scope are undone. For an entry that
-     * the enclosing scope still needs.
+     * Schedules a task that logs an entry again, once all entries of the failing scope are undone. Used for an undone
+     * entry that the enclosing scope still needs.
      */
     public void logAgain(Runnable task) {
         rollback.logAgain(task);
@@ -620,8 +623,9 @@ public final class UndoLog extends EntryStack {
     }
 
     /**
-     * Prepares another thread's call on an object to be overtaken. Returns false if that call has already changed or
-     * logged anything. The thread must be blocked on a monitor that the caller holds.
+     * Prepares to overtake another thread's call on an object, so that the caller can run first without the object's
+     * lock. Returns false if the other call has already changed or logged anything. The other thread must be blocked on
+     * a monitor that the caller holds.
      */
     static boolean tryOvertake(Thread thread, InstanceLock lock) {
         UndoLog log = ScopeSlot.of(thread);

@@ -32,7 +32,10 @@ public final class Verification {
         OFF,
         /** Commits and rollbacks. */
         ON,
-        /** Verifies, but omits the comparisons that only small states get, since they can hide a missed change. */
+        /**
+         * Checks commits and rollbacks, and also disables the full comparison of small states, since that fallback can
+         * hide a change that tracking missed.
+         */
         STRICT
     }
 
@@ -138,7 +141,10 @@ public final class Verification {
         return null;
     }
 
-    /** Creates the failure of a call, and reports it, since the application may catch it. */
+    /**
+     * Creates the error for a call that failed verification. The failure is also reported separately, since the
+     * application may catch the error.
+     */
     public static AssertionError failure(Object call, String path, String difference, @Nullable Throwable cause) {
         AssertionError failure = new AssertionError(
                 "Verification of " + call + " failed: " + difference

@@ -37,8 +37,8 @@ final class Advice {
     }
 
     /**
-     * Like {@link #on}, for a store that cannot be opened. The folder itself may be wrong, as in a container with a
-     * read-only root.
+     * Like {@link #on}, for a store that cannot be opened. Also suggests a different folder if this one is not
+     * writable, as in a container with a read-only root.
      */
     static String onFolder(Throwable failure) {
         String known = describe(failure).toLowerCase(Locale.ROOT);

@@ -74,7 +74,7 @@ public final class BackupFileReader implements AutoCloseable {
         return header.version();
     }
 
-    /** Throws if the key of the file was not given. */
+    /** Throws if the file is encrypted with a key that the given provider does not supply. */
     public void checkKey(@Nullable KeyProvider keys) {
         FileCipher unused = new StoreEncryption(keys).cipher(header);
     }
@@ -115,7 +115,10 @@ public final class BackupFileReader implements AutoCloseable {
         }
     }
 
-    /** Reads ahead over consecutive small records, because each read of a file costs a switch of threads. */
+    /**
+     * Fills a buffer from the file. Reads ahead over consecutive small records, because each read of a file costs a
+     * thread switch.
+     */
     private int fill(long offset, ByteBuffer record) throws IOException {
         int bytes = record.remaining();
         boolean follows = offset == lastEnd;

@@ -20,12 +20,10 @@ final class Batch {
     private long first;
     private long next;
 
-    /**
-     * The end offset of the batch's bytes, while the batch is being written. {@link #written} is the number of the last
-     * record handed out for writing.
-     */
+    /** The end offset of the batch's bytes, while the batch is being written. */
     private int end;
 
+    /** The number of the last record that was handed out for writing. */
     private long written;
 
     /**

@@ -49,7 +49,9 @@ final class CopyId {
         }
     }
 
-    /** Durably sets the id of a folder to one that {@link #of} has returned for another folder. */
+    /**
+     * Durably sets the copy id of a folder. The id must be a value that {@link #of} has returned for another folder.
+     */
     static void set(Folder folder, String id) throws IOException {
         if (!of(folder).equals(id)) {
             write(folder, id.isEmpty() ? original(StoreLayout.id(folder)) : id);

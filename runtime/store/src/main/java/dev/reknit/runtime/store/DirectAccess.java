@@ -34,7 +34,7 @@ public interface DirectAccess {
     /** Returns about how many bytes the log has from a position on. */
     long logBytesFrom(long position);
 
-    /** Sets the listener that the log's writer calls when it has begun a segment. It must not block. */
+    /** Sets the listener that the log's writer calls when it has begun a new segment. The listener must not block. */
     void onNewSegment(Runnable listener);
 
     /**

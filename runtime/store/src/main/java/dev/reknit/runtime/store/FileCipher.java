@@ -33,8 +33,8 @@ final class FileCipher {
     private static final int NONCES_AT_ONCE = 256;
 
     /**
-     * Data is encrypted in slices, because the JVM uses the AES and GCM instructions only after thousands of calls of
-     * any length.
+     * The number of bytes that are encrypted per cipher call. Small slices are used because the JVM uses the AES and
+     * GCM instructions only after thousands of calls, regardless of their length.
      */
     private static final int SLICE = 512;
 

@@ -112,8 +112,8 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
     }
 
     /**
-     * Reads a header that may have one wrong byte. The checksum identifies that byte, and without the header no record
-     * of the file could be read.
+     * Reads a header, and corrects it if exactly one byte is wrong; the checksum identifies that byte. Without the
+     * header, no record of the file could be read.
      */
     static @Nullable FileHeader readCorrected(DataFile file, Kind kind, long number) throws IOException {
         ByteBuffer bytes = load(file);

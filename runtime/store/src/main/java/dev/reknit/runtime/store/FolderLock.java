@@ -144,7 +144,7 @@ final class FolderLock {
                 return;
             }
         } catch (NoSuchFileException gone) {
-            // Handled like a replaced file.
+            // A deleted file is handled like a replaced file: both throw below.
         }
         throw new NoSuchFileException(
                 folder.toString(),

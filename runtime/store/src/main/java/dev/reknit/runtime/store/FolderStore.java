@@ -11,12 +11,15 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** A store in a folder: a {@link Log} and {@link Snapshots} beside each other ({@code docs/format.md}). */
+/** A store that keeps a {@link Log} and its {@link Snapshots} in one folder (see {@code docs/format.md}). */
 public final class FolderStore implements Store {
     /** The file that marks the folder of a standby. Such a folder cannot be opened as a store. */
     public static final String STANDBY = "standby";
 
-    /** The size of the first segment of a configured store, which may never need more. */
+    /**
+     * The size of the first segment of a store that is opened from configuration. It is small, since the store may
+     * never need more space.
+     */
     static final int SMALL_SEGMENT = 256 << 10;
 
     private final Folder folder;

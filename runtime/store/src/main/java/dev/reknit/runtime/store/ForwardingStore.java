@@ -99,7 +99,8 @@ public abstract class ForwardingStore implements Store {
     }
 
     /**
-     * Returns null if a subclass overrides {@link #read}, since direct access would bypass it.
+     * Returns the delegate's direct access, or null if a subclass overrides {@link #read}, since direct access would
+     * bypass that override.
      *
      * @hidden Internal; not part of the API.
      */

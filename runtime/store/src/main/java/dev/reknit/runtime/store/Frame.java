@@ -64,7 +64,7 @@ final class Frame {
         return HEADER + ((length + 7) & -8);
     }
 
-    /** The salt of the records in files that bear this id. */
+    /** Returns the checksum salt for the records in files with this id. */
     static int salt(long id) {
         CRC32C checksum = new CRC32C();
         checksum.update(ByteBuffer.allocate(Long.BYTES).putLong(0, id));
@@ -86,7 +86,10 @@ final class Frame {
         }
     }
 
-    /** Puts all of the header but the checksum before data that ends at the buffer's position. */
+    /**
+     * Writes the header of a record, except for the checksum. The record's data must already be in the buffer, and end
+     * at the buffer's position.
+     */
     static void head(ByteBuffer buffer, int at, long sequence, int place, int type, int form) {
         buffer.order(ByteOrder.BIG_ENDIAN)
                 .putInt(at + LENGTH, buffer.position() - at - HEADER)

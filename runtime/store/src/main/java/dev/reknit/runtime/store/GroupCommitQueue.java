@@ -21,8 +21,8 @@ final class GroupCommitQueue {
     private static final long MAX_PATIENCE_NANOS = 200_000;
 
     /**
-     * How often to spin for the lock before parking. It is usually held for under 100 ns, and parking takes
-     * microseconds.
+     * The number of attempts to take the lock before parking. The lock is usually held for under 100 ns, and parking
+     * takes microseconds.
      */
     private static final int TRIES = 100;
 
@@ -43,7 +43,7 @@ final class GroupCommitQueue {
     /** Whether a record must be written immediately. */
     private volatile boolean urgent;
 
-    /** This field and all below are guarded by the lock. */
+    /** The batch to which records are being appended. This field and all below are guarded by the lock. */
     private Batch filling;
 
     private Batch other;
@@ -147,7 +147,8 @@ final class GroupCommitQueue {
     }
 
     /**
-     * Notes that a thread now waits for an earlier record, with the same effect as adding an awaited one.
+     * Notes that a thread now waits for a record that was added earlier. This has the same effect on the deadline as
+     * adding an awaited record.
      *
      * @throws IllegalArgumentException if no record has that number
      */

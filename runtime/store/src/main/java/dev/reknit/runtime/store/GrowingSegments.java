@@ -22,7 +22,7 @@ final class GrowingSegments {
     private final NavigableSet<Long> firsts = new ConcurrentSkipListSet<>();
     private final long id;
 
-    /** Null if the next record begins a segment. */
+    /** The segment that is being appended to; null if the next record begins a new segment. */
     private @Nullable Segment current;
 
     private long written;

@@ -37,7 +37,10 @@ public final class InlineStore implements Store {
     private volatile long durable;
     private volatile @Nullable StoreFailedException failure;
 
-    /** Written under the monitor, which also guards the fields below. */
+    /**
+     * The position of the last appended record. Written under this object's monitor, which also guards the fields
+     * below.
+     */
     private volatile long appended;
 
     private @Nullable Batch queued;
@@ -128,7 +131,10 @@ public final class InlineStore implements Store {
         }
     }
 
-    /** Commits the queued records, and returns whether all are durable. The folder reports a failure. */
+    /**
+     * Commits the queued records, and returns whether all are durable. A failure is not thrown, because the folder
+     * reports it.
+     */
     private boolean tryCommit() {
         try {
             awaitDurable(appended);

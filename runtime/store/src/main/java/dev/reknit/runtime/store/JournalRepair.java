@@ -160,7 +160,7 @@ final class JournalRepair {
         }
     }
 
-    /** Repairs the journal, and extends it back to a position unless that is 0. */
+    /** Repairs the journal. Unless {@code from} is 0, also extends the journal backwards to that position. */
     Repair.Journal run(long from) throws IOException {
         JournalBounds.check(folder)
                 .forEach(each -> segments.add(Long.parseLong(each.file().replace(".log", ""))));

@@ -20,7 +20,10 @@ final class KeyChange {
 
     private KeyChange() {}
 
-    /** Returns the names of the data files by the ids of their keys; the empty id stands for none. */
+    /**
+     * Returns the names of the data files, grouped by the ids of their keys. Unencrypted files are listed under the
+     * empty id.
+     */
     static SortedMap<String, List<String>> filesByKey(Folder folder) throws IOException {
         SortedMap<String, List<String>> files = new TreeMap<>();
         for (FileHeader each : headers(folder)) {

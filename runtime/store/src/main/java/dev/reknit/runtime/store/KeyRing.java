@@ -90,7 +90,10 @@ public final class KeyRing implements KeyProvider {
         }
     }
 
-    /** Applies the rule that PostgreSQL uses for its private keys. */
+    /**
+     * Returns whether a key file's permissions give too much access to other users. This is the rule that PostgreSQL
+     * uses for its private keys.
+     */
     static boolean isOpenToOthers(boolean isRoots, Set<PosixFilePermission> permissions) {
         return permissions.stream()
                 .anyMatch(each -> OTHERS.contains(each) && !(isRoots && GROUPS_READING.contains(each)));

@@ -109,7 +109,7 @@ final class LogWriter implements Runnable {
         }
     }
 
-    /** As {@link Store#tail}. For any thread. */
+    /** As {@link Store#tail}. May be called by any thread. */
     @Nullable
     LogTail tail(long position) {
         if (staged == null || failure != null) {
@@ -208,7 +208,10 @@ final class LogWriter implements Runnable {
         return made;
     }
 
-    /** Repeats a failed preallocation once, since disk space may have been freed meanwhile. */
+    /**
+     * Returns the preallocated file for the next segment. A preallocation that failed earlier is repeated once, since
+     * disk space may have been freed meanwhile.
+     */
     private DataFile nextFile() throws IOException {
         CompletableFuture<DataFile> next = prepared == null ? prepare() : prepared;
         boolean isFirstAttempt = prepared == null;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The store that applications open by name. It applies the {@link OnFailure} policy, and checks fencing tokens. */
 final class NamedStore extends ForwardingStore {
-    /** The base of the positions of unsaved records, above every real position. */
+    /** The value from which positions are assigned to records that are not saved. It is above every real position. */
     private static final long UNSAVED = 1L << 62;
 
     private final String name;

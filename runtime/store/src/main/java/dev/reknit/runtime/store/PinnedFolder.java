@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 final class PinnedFolder extends ReadFolder {
     private static final int MAX_ATTEMPTS = 2_000;
 
-    /** A record that is being written becomes valid within this time. */
+    /** The time to wait for a record that is being written to become valid. */
     private static final long WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Folder folder;
     private final Map<String, DataFile> files = new HashMap<>();
     private List<String> names = List.of();
 
-    /** The newest segment; 0 if there is none, or its header is damaged. */
+    /** The first position of the newest segment; 0 if there is no segment, or its header is damaged. */
     private long newest;
 
     /** The offset from which the newest segment reads as 0. */

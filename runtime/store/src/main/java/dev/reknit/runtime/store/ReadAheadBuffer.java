@@ -54,7 +54,7 @@ final class ReadAheadBuffer {
         this.buffer = end <= OVERLAP ? ByteBuffer.allocate(capacity) : ByteBuffer.allocateDirect(capacity);
     }
 
-    /** Returns the reserved space, which is not needed if the file fits in one block. */
+    /** Returns the number of bytes to reserve in front of a block; 0 if the file fits in one block. */
     private int overlap() {
         return bytes < end ? OVERLAP : 0;
     }

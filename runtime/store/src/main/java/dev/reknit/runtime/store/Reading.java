@@ -8,7 +8,7 @@ package dev.reknit.runtime.store;
  * @param secrets the keys, which are requested when the first record is decoded
  */
 record Reading(long from, RecordReader reader, StoreEncryption secrets) {
-    /** Only checks the records. */
+    /** A reading that checks the records, and decodes none. */
     static final Reading NOTHING = of(StoreEncryption.NONE);
 
     /** Returns a reading that only checks the records, and has the keys of their files. */

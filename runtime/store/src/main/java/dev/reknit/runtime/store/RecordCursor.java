@@ -46,8 +46,8 @@ final class RecordCursor {
     }
 
     /**
-     * Loads a range of the file if necessary, and returns its index in the window. When it reads, it reads ahead up to
-     * the offset {@code ahead}.
+     * Loads a range of the file if necessary, and returns its index in the window. If the file has to be read, the read
+     * extends up to the offset {@code ahead}.
      */
     int load(long offset, int bytes, long ahead) throws IOException {
         if (offset < start || offset + bytes > loaded) {

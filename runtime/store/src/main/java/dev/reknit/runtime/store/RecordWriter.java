@@ -11,8 +11,9 @@ import java.nio.ByteBuffer;
 public interface RecordWriter {
     /**
      * Writes the data with relative puts, never before the buffer's position. Other appending threads wait meanwhile,
-     * so it should only encode. It need not check the capacity: let {@link java.nio.BufferOverflowException} propagate,
-     * and it is called again with a larger buffer. The default byte order is big-endian.
+     * so this method should do nothing but encode. It need not check the capacity: if it lets
+     * {@link java.nio.BufferOverflowException} propagate, it is called again with a larger buffer. The default byte
+     * order is big-endian.
      */
     void writeTo(ByteBuffer buffer);
 }

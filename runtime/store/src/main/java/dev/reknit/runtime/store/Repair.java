@@ -12,10 +12,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a damaged store openable, discarding as little as possible. Damaged snapshots are discarded. Of the log, only
- * the damaged part is discarded if an intact snapshot covers it; otherwise everything after the damage. Nothing is
- * deleted: discarded files, and copies of truncated ones, stay in the folder with the suffix {@value #ASIDE}. A repair
- * can be interrupted at any point and run again. A torn end of the log is left for the next opening.
+ * Makes a damaged store openable, discarding as little as possible. Damaged snapshots are discarded. If an intact
+ * snapshot covers the damaged part of the log, only that part is discarded; otherwise everything after the damage is
+ * discarded too. Nothing is deleted: discarded files, and copies of truncated ones, stay in the folder with the suffix
+ * {@value #ASIDE}. A repair can be interrupted at any point and run again. A torn end of the log is not repaired here;
+ * it is truncated when the store is next opened.
  *
  * @hidden Internal; not part of the API.
  */
@@ -206,8 +207,9 @@ public final class Repair {
     }
 
     /**
-     * Starts a new segment at the position where the log must continue, which no remaining segment reaches. The segment
-     * is created first, so that a retry finds it and the folder always has a segment.
+     * Starts a new segment at the position where the log must continue. Used if no remaining segment reaches that
+     * position. The new segment is created before the old ones are set aside, so that a retry finds it and the folder
+     * always has a segment.
      */
     private void begin(List<SegmentScan> useless, long next) throws IOException {
         boolean replaced = !useless.isEmpty() && useless.get(useless.size() - 1).first() == next;

@@ -48,7 +48,7 @@ public interface ReplicatedStore extends AutoCloseable {
      */
     record Saved(byte[] state, long index, List<TimedCall> later) {}
 
-    /** Calls on a {@link Replica} that can still be rolled back. */
+    /** A sequence of tentative calls on a {@link Replica}, which can still be rolled back. */
     interface Trial {
         /** As {@link Replica#make}. */
         Outcome make(byte[] call, long millis);

@@ -33,7 +33,10 @@ final class SegmentMerge implements AutoCloseable {
         this.secrets = secrets;
     }
 
-    /** Adds the records of a file, which is closed with this object. Returns whether zeros follow its last record. */
+    /**
+     * Adds the intact records of a file, and returns whether only zeros follow its last record. The file is closed when
+     * this merge is closed.
+     */
     boolean add(DataFile file) throws IOException {
         files.add(file);
         long size = Math.min(file.size(), header.extent());

@@ -101,7 +101,7 @@ public interface SharedStore extends AutoCloseable {
         return List.of();
     }
 
-    /** Announces {@link #close}, which releases all objects at once. */
+    /** Signals that {@link #close} is about to be called, which releases all objects at once. */
     default void beginClosing() {}
 
     /**

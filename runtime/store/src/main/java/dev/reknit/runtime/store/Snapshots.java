@@ -151,7 +151,10 @@ public final class Snapshots {
         }
     }
 
-    /** As {@link Store#deleteSnapshot}. Takes no lock: the shipper calls it, and a writer may wait for the shipper. */
+    /**
+     * As {@link Store#deleteSnapshot}. Takes no lock, because the thread that ships data to replicas calls this method,
+     * and a snapshot writer that holds the lock may be waiting for that thread.
+     */
     public void delete(Snapshot snapshot) {
         try {
             folder.delete(snapshot.file());

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * segment while the writer writes a batch without staging it, as it does to begin a segment. Thread-safe.
  */
 final class StagedRecords {
-    /** Limits the bytes that concurrent transactions write twice. */
+    /** The maximum number of staged bytes. It limits the data that concurrent transactions write more than once. */
     private static final int MAX_BYTES = 256 << 10;
 
     private final Waiters waiters;

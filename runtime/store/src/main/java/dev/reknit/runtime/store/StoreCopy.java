@@ -85,8 +85,8 @@ public final class StoreCopy {
     }
 
     /**
-     * Copies new data, and returns whether the copy is consistent. Lists the checkpoints first, so that the copied log
-     * reaches all of them.
+     * Copies new data, and returns whether the copy is consistent. The checkpoints are listed first, so that the copied
+     * log extends to the position of each of them.
      */
     private boolean pass() throws IOException {
         List<Long> checkpoints = Snapshots.numbers(from);

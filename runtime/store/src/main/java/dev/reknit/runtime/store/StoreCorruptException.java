@@ -45,7 +45,7 @@ public final class StoreCorruptException extends StoreException {
         return file;
     }
 
-    /** Where in it the damage begins, in bytes. */
+    /** Returns the byte offset in the damaged file at which the damage begins. */
     public long offset() {
         return offset;
     }

@@ -43,7 +43,10 @@ record StoreEncryption(@Nullable KeyProvider keys) {
         return withCurrentKey(new FileHeader(kind, id, number, extent, System.currentTimeMillis()));
     }
 
-    /** Returns a header for the same file under the current key; the given one if there are no keys. */
+    /**
+     * Returns a header for the same file that names the current key. If no keys are configured, returns the given
+     * header.
+     */
     FileHeader withCurrentKey(FileHeader plain) {
         String key = currentId();
         if (keys != null) {

@@ -31,15 +31,15 @@ public final class StoreLayout {
     public static final String REPOSITORY = "backup-repository";
 
     /**
-     * The file that lets workflows resume. Copies lack it and a restore deletes it, so their unfinished runs start
-     * paused.
+     * The file whose presence lets workflows resume. Copies of the store lack this file, and a restore deletes it, so
+     * unfinished workflow runs start paused in a copied or restored store.
      */
     public static final String WORKFLOWS = "resume-workflows";
 
     /** The prefix of the files that a repair prepares. */
     public static final String STAGED = "repair-";
 
-    /** "RKNITFIX": starts the file with the remaining steps of a repair. */
+    /** The magic number at the start of the file that lists the remaining steps of a repair: "RKNITFIX" in ASCII. */
     public static final long REPAIR_MAGIC = 0x524B4E4954464958L;
 
     /** The folder that a file system keeps at its root. A volume that contains only this folder counts as empty. */

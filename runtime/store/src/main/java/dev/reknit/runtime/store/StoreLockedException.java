@@ -4,7 +4,10 @@ package dev.reknit.runtime.store;
 public final class StoreLockedException extends StoreException {
     private static final long serialVersionUID = 1;
 
-    /** The advice for a holder in this process, where another class loader may have its own copy of the runtime. */
+    /**
+     * The advice to give if the store is already open in this process, possibly through a copy of the runtime in
+     * another class loader.
+     */
     private static final String HERE =
             ". An application that stops before its process must close its stores, in contextDestroyed"
                     + " for instance: Reknit.shutdown()";

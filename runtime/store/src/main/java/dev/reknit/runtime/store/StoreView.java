@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class StoreView implements Store {
-    /** How often opening is retried when a file vanishes. */
+    /** The maximum number of retries when a file is deleted while the view is being opened. */
     private static final int MAX_ATTEMPTS = 10;
 
     private final Folder folder;

@@ -265,7 +265,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * As {@link #addMovable}, for a store that needs no closing, and is not retained here.
+     * Wraps a store like {@link #addMovable}, but does not register it. Used for a store that need not be closed.
      *
      * @hidden Internal; not part of the API.
      */

@@ -120,7 +120,7 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
                 "the journal ends at position " + last + ", and a checkpoint is at position " + promised + gone);
     }
 
-    /** The snapshots without a flaw. */
+    /** Returns the snapshots that have no flaw. */
     private static List<Snapshot> whole(Folder folder, SnapshotFile.Extent extent, Reading reading, List<Flaw> flaws)
             throws IOException {
         List<Snapshot> whole = new ArrayList<>();

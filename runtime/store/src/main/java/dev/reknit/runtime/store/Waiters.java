@@ -72,8 +72,8 @@ final class Waiters {
     }
 
     /**
-     * Announces that records are about to become durable. Waking takes longer than the remaining work, so a sole waiter
-     * is woken early.
+     * Announces that records are about to become durable. Waking a thread takes longer than the writer's remaining
+     * work, so if only one thread is waiting, it is woken now.
      */
     void soonUpTo(long sequence) {
         Waiter waiter = newest.get();

@@ -36,7 +36,7 @@ final class Zstandard {
         return MISSING == null;
     }
 
-    /** Returns the compressed data, after {@code room} unused bytes. */
+    /** Returns an array with {@code room} unused bytes, followed by the compressed data. */
     static byte[] compress(byte[] data, int room) {
         return Library.compress(data, room);
     }

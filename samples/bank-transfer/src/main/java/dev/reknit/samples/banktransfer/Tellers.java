@@ -49,7 +49,7 @@ final class Tellers implements Runnable {
                 Bank.transfer(ledger, bank.account(from), bank.account(to), random.nextInt(MAX_CENTS));
                 out.println(acknowledged.incrementAndGet());
             } catch (SQLException | StoreException databaseIsDown) {
-                // Nothing was moved.
+                // The transfer failed and was rolled back, so no money was moved.
             } catch (InsufficientFundsException nothingMoved) {
                 // The payee's deposit was rolled back; the check of the total verifies that.
             }

@@ -59,7 +59,7 @@ public final class CounterSample implements Callable<Integer> {
         System.exit(commandLine().execute(arguments));
     }
 
-    /** The command, with output streams that a caller may replace. */
+    /** Returns the command line, whose output streams a caller may replace. */
     public static CommandLine commandLine() {
         return new CommandLine(new CounterSample());
     }

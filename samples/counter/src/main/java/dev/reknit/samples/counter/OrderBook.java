@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Orders, indexed by number and by price in order of arrival. A batch of trades is atomic, and a single annotation is
- * all the code that this takes.
+ * An order book, indexed by order number and by price. Orders at one price are kept in order of arrival. A single
+ * annotation makes each batch of trades atomic.
  */
 public final class OrderBook {
     private final Map<Long, Order> orders = new HashMap<>();

@@ -1,7 +1,7 @@
 package dev.reknit.samples.counter;
 
 /**
- * Takes an amount from an order.
+ * A purchase of some quantity from an order.
  *
  * @param order the order's number
  * @param amount the quantity to buy

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 class SharedFiles {
     private final Map<String, byte[]> files = new HashMap<>();
 
-    /** Returns when a majority of the members has the file on disk. */
+    /** Stores a file, and returns once a majority of the members has it on disk. */
     @Journaled
     void put(String name, byte[] content) {
         files.put(name, content);

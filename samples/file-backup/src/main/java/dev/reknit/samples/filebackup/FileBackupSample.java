@@ -81,7 +81,8 @@ public final class FileBackupSample {
 
     private boolean restore(BackupRepository backups) throws IOException {
         boolean isAll = true;
-        // A backup of a changing folder has no plain copy; the restore verifies each chunk by its hash.
+        // A backup made while the folder was changing has no plain copy to compare with. The restore verifies each
+        // chunk by its hash instead.
         for (Backup each : backups.backups()) {
             if (!moments.containsValue(each)) {
                 isAll &= backups.restore(each, above.resolve("hot-" + each.number()))

@@ -58,13 +58,13 @@ class FileStore {
         }
     }
 
-    /** A file; null if there is none. */
+    /** Returns the file with a name, or null if there is none. */
     @Nullable
     StoredFile get(String name) {
         return files.get(name);
     }
 
-    /** How many changes there were. */
+    /** Returns the number of changes made so far. */
     long revision() {
         return revision;
     }

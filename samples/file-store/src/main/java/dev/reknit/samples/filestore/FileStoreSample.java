@@ -16,7 +16,7 @@ public final class FileStoreSample {
         System.exit(commandLine().execute(arguments));
     }
 
-    /** The command, with output streams that a caller may replace. */
+    /** Returns the command line, whose output streams a caller may replace. */
     public static CommandLine commandLine() {
         return new CommandLine(new FileStoreSample());
     }

@@ -19,12 +19,12 @@ final class StoredFile {
         return content;
     }
 
-    /** The number of the change that wrote it. */
+    /** Returns the number of the change that wrote this version. */
     long revision() {
         return revision;
     }
 
-    /** When it was stored. */
+    /** Returns the time at which this version was stored. */
     Instant written() {
         return written;
     }

@@ -27,20 +27,20 @@ final class ProgressLine {
         this.manifest = manifest;
     }
 
-    /** Counts a file that is in place. */
+    /** Counts a file that has been copied, and redraws the line. */
     synchronized void copied(Entry entry) {
         files++;
         bytes += entry.size();
         draw();
     }
 
-    /** Takes the line off the terminal. */
+    /** Erases the progress line from the terminal. */
     synchronized void erase() {
         terminal.print(ERASE);
         terminal.flush();
     }
 
-    /** Writes whole lines above the progress line. */
+    /** Returns a stream that writes whole lines above the progress line. */
     PrintStream stream() {
         return new PrintStream(new Above(), true, StandardCharsets.UTF_8);
     }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 final class Verifier {
     private Verifier() {}
 
-    /** Each difference as a sentence, in the order of the paths; empty if there is none. */
+    /** Returns one sentence for each difference, in the order of the paths; empty if there is none. */
     static List<String> compare(Path source, Path target) throws IOException {
         TreeSet<String> expected = files(source);
         TreeSet<String> found = files(target);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * fails remains counted, since it may not have been reported.
  */
 final class ConcurrentNodes<E> extends SpliceSource {
-    /** Changed only by this class. */
+    /** The elements. Other classes may read this deque, but must not change it. */
     final ConcurrentLinkedDeque<E> deque = new ConcurrentLinkedDeque<>();
 
     private final AtomicInteger changing = new AtomicInteger();
@@ -76,7 +76,10 @@ final class ConcurrentNodes<E> extends SpliceSource {
         end(counted);
     }
 
-    /** Removes the first occurrence of an object from an index on, and notes in the change whether there was one. */
+    /**
+     * Removes the first occurrence of an object at or after an index, and records in {@code change} whether the object
+     * was found.
+     */
     boolean removeFirst(Object element, int from, Change change) {
         boolean counted = begin();
         Offered.Same same = new Offered.Same(element, from);

@@ -41,7 +41,7 @@ final class Elements extends SpliceSource {
         }
     }
 
-    /** Whether {@link #out} does anything. */
+    /** Returns whether the collection has ever held an untracked element. If not, {@link #out} does nothing. */
     boolean anyCopied() {
         return copied;
     }

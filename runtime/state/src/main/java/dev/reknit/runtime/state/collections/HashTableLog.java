@@ -18,7 +18,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
 
     private boolean anyAdded;
 
-    /** Whether another version of Java would have chosen a different length. */
+    /** Whether another version of Java would have chosen a different table length. */
     private boolean sizedByVersion;
 
     /** Whether the order was found to be reproducible, and no key has been added since. */

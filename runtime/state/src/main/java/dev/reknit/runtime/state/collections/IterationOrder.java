@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class IterationOrder {
-    /** A bin with more keys may become a tree, or make the table grow. */
+    /** The most keys that a bin may hold. A bin with more keys may become a tree, or make the table grow. */
     private static final int LONGEST_BIN = 7;
 
     private static final int DEEPEST_RECORD = 4;
@@ -107,7 +107,10 @@ public final class IterationOrder {
         return map.entrySet();
     }
 
-    /** Reads only the size of a wrapper: requesting the keys could add a log entry for the wrapped collection. */
+    /**
+     * Returns whether an object is an untracked collection whose iteration order is not steady. Of a wrapper, only the
+     * size is read, since requesting its keys could add a log entry for the wrapped collection.
+     */
     private static boolean isUnsteady(Object any) {
         Class<?> type = any.getClass();
         if (type == HashMap.class) {

@@ -4,11 +4,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the entries of a {@link LinkedHashTable} to their indexes and back, in logarithmic time. Guarded as its {@link
- * SpliceRecorder} is.
+ * Maps the entries of a {@link LinkedHashTable} to their indexes and back, in logarithmic time. Guarded by the same
+ * lock as the table's {@link SpliceRecorder}.
  *
- * <p>The entries occupy ascending slots of an array, with gaps. A Fenwick tree counts the occupied slots. The array
- * has room for a number of appends proportional to its size, so rebuilding it takes amortized constant time.
+ * <p>The entries occupy ascending slots of an array, with gaps. A Fenwick tree counts the occupied slots. The array has
+ * room for a number of appends proportional to its size, so rebuilding it takes amortized constant time.
  */
 final class LinkIndex {
     /** One slot in this many is left free, for entries that a rollback restores. */

@@ -29,7 +29,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     /** The number of structural modifications. */
     private int changes;
 
-    /** Built when the recorder first needs the index of an entry in the middle. */
+    /** The index of the entries; null until the recorder first needs the position of an entry in the middle. */
     private @Nullable LinkIndex index;
 
     /**

@@ -206,8 +206,8 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
             if (first == last) {
                 nodes.splicedAtEnd(left == nodes.end, right == nodes.end, Math.max(0, -grown), Math.max(0, grown));
             } else {
-                // The store then compares the list with its saved contents, and so does not write the restored elements
-                // again.
+                // Invalidate the recorder. The store then compares the list with its saved contents, and so does not
+                // write the restored elements again.
                 nodes.changedAnywhere();
             }
         }

@@ -186,7 +186,7 @@ final class LoggedHeap<E> extends SpliceSource {
 
     private void up(int from, E element) {
         if (comparator == null && !(element instanceof Comparable)) {
-            // Also check the first element that is added, although it is not compared with anything.
+            // Reject a non-comparable element even if it is the first one, which is not compared with anything.
             throw new ClassCastException(element.getClass().getName() + " is not Comparable");
         }
         int index = from;

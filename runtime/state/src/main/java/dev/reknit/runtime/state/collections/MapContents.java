@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class MapContents<K extends @Nullable Object, V extends @Nullable Object> {
 
-    /** One-entry caches: the last classes of a key and of a value that needed no special handling. */
+    /**
+     * The last class of a key that needed no special handling: a one-entry cache. {@code ownValues} is the same cache
+     * for values.
+     */
     private @Nullable Class<?> ownKeys;
 
     private @Nullable Class<?> ownValues;

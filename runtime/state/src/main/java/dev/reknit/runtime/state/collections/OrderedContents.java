@@ -39,7 +39,10 @@ abstract class OrderedContents<K> extends SpliceSource {
         return owner;
     }
 
-    /** Transfers these contents to another collection. The previous owner must not have been published. */
+    /**
+     * Transfers these contents to another collection. No other code may have obtained a reference to the previous
+     * owner.
+     */
     final void owner(Marked now) {
         owner = now;
     }

@@ -17,7 +17,10 @@ final class PutAllSource<K extends @Nullable Object, V extends @Nullable Object>
     private final MapContents<K, V> map;
     private final Map<? extends K, ? extends V> from;
 
-    /** Receive each key before and after its insertion; null if not needed. */
+    /**
+     * Receives each key before its insertion, as {@code after} does after the insertion. Either is null if it is not
+     * needed.
+     */
     private final @Nullable Consumer<K> before;
 
     private final @Nullable Consumer<K> after;

@@ -75,7 +75,10 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         return view.add(element) && reportWrite(element, log);
     }
 
-    /** Queries the view first, which may reject an element that is not comparable with the others. */
+    /**
+     * Logs an element before it is changed. Queries the view first, since the view may reject an element that is not
+     * comparable with the others.
+     */
     private void changing(E element, @Nullable UndoLog log) {
         if (log != null) {
             contents.changing(element, contents.size() > 0 && view.contains(element), log);

@@ -100,7 +100,10 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         changing(key, log);
     }
 
-    /** Queries the view first, which may reject a key that is not comparable with the others. */
+    /**
+     * Logs a key before its mapping is changed. Queries the view first, since the view may reject a key that is not
+     * comparable with the others.
+     */
     private void changing(K key, @Nullable UndoLog log) {
         if (log != null) {
             contents.changing(key, contents.size() > 0 && view.containsKey(key), log);

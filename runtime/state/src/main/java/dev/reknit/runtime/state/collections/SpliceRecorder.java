@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class SpliceRecorder {
-    /** Bounds the cost of a change, which is linear in the number of ranges. */
+    /**
+     * The maximum number of ranges. It bounds the cost of recording a change, which is linear in the number of ranges.
+     */
     private static final int MAX_RANGES = 512;
 
     private static final int INDEX = 0;
@@ -33,7 +35,7 @@ public final class SpliceRecorder {
     private static final int ADDED = 2;
     private static final int WIDTH = 3;
 
-    /** Weak, because a collection may outlive its durable object. */
+    /** The lock of the durable object. The reference is weak, because a collection may outlive its durable object. */
     private final WeakReference<InstanceLock> lock;
 
     /** The changed ranges in ascending order. Their indexes refer to the current contents of the collection. */
@@ -43,7 +45,10 @@ public final class SpliceRecorder {
     private int size;
     private volatile boolean invalid;
 
-    /** Stays set if an error interrupts an update. */
+    /**
+     * Whether the ranges are being updated. It stays set if an error interrupts the update, so that the recorder is no
+     * longer trusted.
+     */
     private boolean updating;
 
     private SpliceRecorder(InstanceLock lock) {

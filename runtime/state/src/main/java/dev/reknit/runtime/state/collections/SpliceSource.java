@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * in a scope or not, and so is its rollback.
  */
 class SpliceSource {
-    /** Null unless a store has saved the collection. */
+    /** The recorder of the collection's changes; null unless a store has saved the collection. */
     volatile @Nullable SpliceRecorder recorder;
 
     /** Reports that elements at an index were replaced. */

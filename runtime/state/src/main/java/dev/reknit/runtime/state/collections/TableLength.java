@@ -30,7 +30,10 @@ public final class TableLength {
 
     private TableLength() {}
 
-    /** Probes the JDK: twelve keys fit a table of 16, in which the last of these keys iterates second. */
+    /**
+     * Returns whether the JDK's copy constructor allocates the smallest sufficient table. The probe copies twelve keys,
+     * which fit a table of length 16; only in that table does the last key iterate second.
+     */
     private static boolean isCopyShort() {
         Map<Integer, Integer> map = new HashMap<>();
         for (int key = 0; key < 11; key++) {

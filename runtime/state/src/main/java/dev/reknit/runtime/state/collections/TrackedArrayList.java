@@ -416,8 +416,8 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         if (before.length <= size / 16) {
             elements.spliced(from, now, before.length);
         } else {
-            // The store then compares the list with its saved contents, and so does not write the restored elements
-            // again.
+            // Invalidate the recorder. The store then compares the list with its saved contents, and so does not write
+            // the restored elements again.
             elements.changedAnywhere();
         }
     }

@@ -47,12 +47,12 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         this(new HashMap<>(), false);
     }
 
-    /** Creates an empty map in order of insertion; as to the capacity, see {@link HashMap}. */
+    /** Creates an empty map in insertion order, with an initial capacity as in {@link HashMap}. */
     public TrackedLinkedHashMap(int capacity) {
         this(new HashMap<>(capacity), false);
     }
 
-    /** Creates an empty map in order of insertion; as to the capacity, see {@link HashMap}. */
+    /** Creates an empty map in insertion order, with an initial capacity and a load factor as in {@link HashMap}. */
     public TrackedLinkedHashMap(int capacity, float loadFactor) {
         this(new HashMap<>(capacity, loadFactor), false);
     }

@@ -39,12 +39,12 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
         this(new HashMap<>());
     }
 
-    /** Creates an empty set; as to the capacity, see {@link HashMap}. */
+    /** Creates an empty set with an initial capacity as in {@link HashMap}. */
     public TrackedLinkedHashSet(int capacity) {
         this(new HashMap<>(capacity));
     }
 
-    /** Creates an empty set; as to the capacity, see {@link HashMap}. */
+    /** Creates an empty set with an initial capacity and a load factor as in {@link HashMap}. */
     public TrackedLinkedHashSet(int capacity, float loadFactor) {
         this(new HashMap<>(capacity, loadFactor));
     }

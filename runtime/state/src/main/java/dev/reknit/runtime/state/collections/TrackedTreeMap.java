@@ -84,7 +84,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         return isEmpty() || !super.containsKey(key) ? null : super.floorEntry(key);
     }
 
-    /** The whole map as a view of the superclass. */
+    /** Returns the superclass's view of the whole map, which does not call the methods that are overridden here. */
     private NavigableMap<K, V> raw() {
         return super.descendingMap().descendingMap();
     }

@@ -26,12 +26,15 @@ public final class SequencedLinkedHashMap<K, V> extends TrackedLinkedHashMap<K, 
     /** Creates an empty map in order of insertion. */
     public SequencedLinkedHashMap() {}
 
-    /** Creates an empty map in order of insertion; as to the capacity, see {@link java.util.HashMap}. */
+    /** Creates an empty map in insertion order, with an initial capacity as in {@link java.util.HashMap}. */
     public SequencedLinkedHashMap(int capacity) {
         super(capacity);
     }
 
-    /** Creates an empty map in order of insertion; as to the capacity, see {@link java.util.HashMap}. */
+    /**
+     * Creates an empty map in insertion order, with an initial capacity and a load factor as in
+     * {@link java.util.HashMap}.
+     */
     public SequencedLinkedHashMap(int capacity, float loadFactor) {
         super(capacity, loadFactor);
     }

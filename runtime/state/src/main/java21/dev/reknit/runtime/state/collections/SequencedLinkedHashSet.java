@@ -18,12 +18,12 @@ public final class SequencedLinkedHashSet<E> extends TrackedLinkedHashSet<E> imp
     /** Creates an empty set. */
     public SequencedLinkedHashSet() {}
 
-    /** Creates an empty set; as to the capacity, see {@link java.util.HashMap}. */
+    /** Creates an empty set with an initial capacity as in {@link java.util.HashMap}. */
     public SequencedLinkedHashSet(int capacity) {
         super(capacity);
     }
 
-    /** Creates an empty set; as to the capacity, see {@link java.util.HashMap}. */
+    /** Creates an empty set with an initial capacity and a load factor as in {@link java.util.HashMap}. */
     public SequencedLinkedHashSet(int capacity, float loadFactor) {
         super(capacity, loadFactor);
     }

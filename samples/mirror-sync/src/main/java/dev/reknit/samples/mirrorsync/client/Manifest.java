@@ -25,7 +25,7 @@ public record Manifest(List<Entry> entries) {
         return entries.stream().mapToLong(Entry::size).sum();
     }
 
-    /** The text, in UTF-8. */
+    /** Returns the text form of the manifest, encoded in UTF-8. */
     public byte[] toBytes() {
         StringBuilder text = new StringBuilder();
         for (Entry each : entries) {
